@@ -73,10 +73,10 @@ final class AcceptedLink extends GrpcLink {
         }
     }
 
-    /** Later, because the listener may close its link while it is being called. */
+    /** Later, because the listener may close its link while it is being called; and behind what it still has to send. */
     @Override
     public void close(String why) {
-        onEventLoopLater(() -> {
+        afterTurn(() -> {
             if (!callEnded) {
                 callEnded = true;
                 call.close(Status.ABORTED.withDescription(why), new Metadata());

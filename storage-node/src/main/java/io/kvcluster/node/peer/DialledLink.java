@@ -92,7 +92,7 @@ final class DialledLink extends GrpcLink {
 
     @Override
     public void close(String why) {
-        onEventLoopLater(() -> {
+        afterTurn(() -> {
             if (!callEnded) {
                 call.cancel(why, null);
                 end(why);

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One end of a stream. Every call of the listener is made on the link's event loop, none after {@code closed}. */
 abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits AcceptedLink, DialledLink, UnreachableLink {
+    /** One for the operations that the sockets brought, and one for what these gather behind them: the question that confirms reads. */
+    private static final int PASSES_OF_A_TURN = 2;
+
     private final EventLoop eventLoop;
     private final Runnable readyTask = this::callReady;
     private Transport.@Nullable Listener<PeerFrame> listener;
@@ -35,7 +38,19 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
 
     @Override
     public void wake() {
-        onEventLoopLater(readyTask);
+        afterTurn(readyTask);
+    }
+
+    /**
+     * Lets the loop's other tasks go first, so that all that a turn has for the peer is one frame and one write to the socket (ADR 8). Tasks
+     * that are given here keep their order.
+     */
+    void afterTurn(Runnable task) {
+        after(PASSES_OF_A_TURN, task);
+    }
+
+    private void after(int passes, Runnable task) {
+        onEventLoopLater(passes == 0 ? task : () -> after(passes - 1, task));
     }
 
     void callOpened() {

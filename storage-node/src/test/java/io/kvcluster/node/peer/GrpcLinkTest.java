@@ -1,0 +1,109 @@
+package io.kvcluster.node.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.seams.EventLoops;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.seams.Transport;
+import io.kvcluster.proto.peer.PeerFrame;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When, in a turn of its loop, a link asks for what is to be sent. */
+@Timeout(60)
+class GrpcLinkTest {
+    private final List<String> events = new ArrayList<>();
+    private final CompletableFuture<List<String>> ended = new CompletableFuture<>();
+
+    @ParameterizedTest(name = "dialled: {0}")
+    @ValueSource(booleans = {true, false})
+    void whatTheTasksOfATurnAndTheirOwnTasksSayLeavesInOneFrame(boolean dialled) throws Exception {
+        List<String> seen = turn(dialled, (loop, link) -> {
+            link.wake();
+            loop.post(() -> {
+                events.add("operation");
+                loop.post(() -> {
+                    events.add("question");
+                    link.close("seen");
+                });
+            });
+        });
+        assertThat(seen).containsExactly("operation", "question", "ready", "closed");
+    }
+
+    @ParameterizedTest(name = "dialled: {0}")
+    @ValueSource(booleans = {true, false})
+    void theEndOfALinkDoesNotOvertakeItsLastFrame(boolean dialled) throws Exception {
+        List<String> seen = turn(dialled, (_, link) -> {
+            link.wake();
+            link.close("seen");
+        });
+        assertThat(seen).containsExactly("ready", "closed");
+    }
+
+    /** What one end of a link hears from the turn on in which its first frame arrives. */
+    private List<String> turn(boolean dialled, BiConsumer<Loop, Transport.Link<PeerFrame>> work) throws Exception {
+        try (EventLoops loops = new EventLoops("link", 1, ended::completeExceptionally);
+                GrpcTransport transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops)) {
+            Loop loop = loops.loops(16).getFirst();
+            Transport.Listener<PeerFrame> watched = new Watched(link -> work.accept(loop, link));
+            transport.accept(_ -> dialled ? new Greeting() : watched);
+            transport.start(List.of());
+            transport.connect("127.0.0.1:" + transport.port(), false, dialled ? watched : new Greeting());
+            return ended.get();
+        }
+    }
+
+    private final class Watched implements Transport.Listener<PeerFrame> {
+        private final Consumer<Transport.Link<PeerFrame>> work;
+        private final CompletableFuture<Transport.Link<PeerFrame>> link = new CompletableFuture<>();
+
+        Watched(Consumer<Transport.Link<PeerFrame>> work) {
+            this.work = work;
+        }
+
+        @Override
+        public void opened(Transport.Link<PeerFrame> opened) {
+            link.complete(opened);
+        }
+
+        @Override
+        public void received(PeerFrame frame) {
+            events.clear();
+            work.accept(link.resultNow());
+        }
+
+        @Override
+        public void ready() {
+            events.add("ready");
+        }
+
+        @Override
+        public void closed(String why) {
+            events.add("closed");
+            ended.complete(List.copyOf(events));
+        }
+    }
+
+    private static final class Greeting implements Transport.Listener<PeerFrame> {
+        @Override
+        public void opened(Transport.Link<PeerFrame> link) {
+            link.send(PeerFrame.getDefaultInstance());
+        }
+
+        @Override
+        public void received(PeerFrame frame) {}
+
+        @Override
+        public void ready() {}
+
+        @Override
+        public void closed(String why) {}
+    }
+}
