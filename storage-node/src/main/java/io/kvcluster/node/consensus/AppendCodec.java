@@ -177,6 +177,6 @@ final class AppendCodec {
             }
         }
         in.popLimit(outer);
-        return new Message.Replica(life, whole);
+        return life == 0 && whole ? Message.Replica.SOUND : new Message.Replica(life, whole);
     }
 }

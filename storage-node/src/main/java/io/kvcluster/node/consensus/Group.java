@@ -392,7 +392,7 @@ final class Group implements ReadQuestion.Reader {
      * replica as one that lags.
      */
     boolean isShortOfSpace() {
-        return writer.isDiskFull() && entries.bytes() > 2L * ties.settings().keptBytes();
+        return entries.bytes() > 2L * ties.settings().keptBytes() && writer.isDiskFull();
     }
 
     /** Another replica is to lead, before this one goes. */

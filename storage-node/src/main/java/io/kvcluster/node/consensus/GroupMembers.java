@@ -1,5 +1,7 @@
 package io.kvcluster.node.consensus;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.raft.Members;
@@ -12,9 +14,16 @@ import java.util.stream.Collectors;
 
 /** The members of a partition's group are those that the ring names. While the partition moves, the present and the next ones decide together. */
 final class GroupMembers {
+    /** Each step of a group looks at its members. Many groups have the same, and one object for them stays in the processor's cache. */
+    private static final Interner<Members> SHARED = Interners.newWeakInterner();
+
     private GroupMembers() {}
 
     static Members of(Ring ring, int partition) {
+        return SHARED.intern(named(ring, partition));
+    }
+
+    private static Members named(Ring ring, int partition) {
         long epoch = ring.changedEpoch(partition);
         VoterSet present =
                 voters(ring.replicas(partition), ring.hasSingleLeader(partition) ? ring.write(partition) : 0);
