@@ -10,6 +10,7 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -378,6 +379,7 @@ final class RaftSimulation {
         if (other == null) {
             carried |= kept.entry().term().ring() == members.epoch();
             isDurable(replica, index, kept.entry().term());
+            staysCommitted(replica, index, kept.entry().term());
         } else if (other.id() != kept.id()) {
             violated(replica.name + " applies " + kept + " at " + index + ", where " + other + " was committed");
         }
@@ -388,6 +390,22 @@ final class RaftSimulation {
                 .allMatch(set -> set.commits(name -> replicas.get(name).held(index, term)));
         if (!held && !recordsWereLost && replica.members.epoch() == term.ring()) {
             violated("entry " + index + " of term " + term + " is committed, and too few disks have it");
+        }
+    }
+
+    /** Nobody who lacks the entry could be elected by the logs on the disks. To wait until one is takes more luck than seeds have. */
+    private void staysCommitted(SimReplica replica, long index, Term term) {
+        if (recordsWereLost || replica.members.epoch() != members.epoch()) {
+            return; // disks that had it may have been emptied
+        }
+        for (String candidate : members.voters()) {
+            SimDisk its = replicas.get(candidate).disk;
+            Predicate<String> votes =
+                    voter -> its.last().isUpToDateWith(replicas.get(voter).disk.last());
+            if (!its.holds(index, term) && members.sets().stream().allMatch(set -> set.elects(votes))) {
+                violated("entry " + index + " of term " + term + " is committed, and " + candidate
+                        + " could be elected without it");
+            }
         }
     }
 

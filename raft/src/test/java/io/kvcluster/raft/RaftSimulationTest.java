@@ -32,12 +32,12 @@ class RaftSimulationTest {
                 .isGreaterThan(1_500);
     }
 
-    /** {@link Rule#ONLY_THE_OWN_TERM_COMMITS} is in {@link TranscriptTest}. */
     @ParameterizedTest
     @CsvSource({
         "READ_JOINS_THE_NEXT_ROUND, 23",
         "LEARNERS_COUNT_FOR_NOTHING, 1",
         "ANSWERS_OF_OTHER_TERMS_ARE_DROPPED, 510",
+        "ONLY_THE_OWN_TERM_COMMITS, 338",
         "ANSWER_WHEN_DURABLE, 1",
         "OWN_COPY_COUNTS_WHEN_DURABLE, 2",
         "VOTE_WHEN_DURABLE, 961",

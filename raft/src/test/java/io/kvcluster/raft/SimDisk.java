@@ -50,6 +50,12 @@ final class SimDisk {
         replica = new Message.Replica(replica.life() + 1, false);
     }
 
+    Place last() {
+        return log.isEmpty()
+                ? start
+                : new Place(log.lastKey(), log.lastEntry().getValue().entry().term());
+    }
+
     boolean holds(long index, Term ofEntry) {
         Kept kept = log.get(index);
         return index <= start.index() || (kept != null && kept.entry().term().equals(ofEntry));
