@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -164,13 +165,16 @@ final class ChaosE2E {
         String other = Settings.text("otherNodeImage")
                 .map(image -> " OTHER_NODE_IMAGE=" + image)
                 .orElse("");
-        String floors = Settings.slowness() == 1 ? "" : " E2E_ARGS=-De2e.slowness=" + Settings.slowness();
+        List<String> properties = Stream.of("slowness", "chaos.without", "chaos.convergence")
+                .flatMap(name -> Settings.text(name).map(value -> "-De2e." + name + "=" + value).stream())
+                .toList();
+        String arguments = properties.isEmpty() ? "" : " E2E_ARGS=\"" + String.join(" ", properties) + "\"";
         ChaosReport report = new ChaosReport(
                 run,
                 FaultFigures.of(run),
                 problems,
                 target.name(),
-                command + " SECONDS=" + LENGTH.toSeconds() + " SEED=" + SEED + other + floors);
+                command + " SECONDS=" + LENGTH.toSeconds() + " SEED=" + SEED + other + arguments);
         Path page = report.write(folder);
         System.out.println(report.lastWords(page, Traffic.FOLDER));
         assertThat(problems).as("%d problems", problems.size()).isEmpty();
