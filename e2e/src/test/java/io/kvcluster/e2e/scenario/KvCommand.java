@@ -8,14 +8,13 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The command {@code kv} as a process of its own. */
+/** The command {@code kv}, or an example of the Java client, as a process of its own. */
 final class KvCommand {
     private static final int PART_BYTES = 8_192;
 
@@ -30,27 +29,44 @@ final class KvCommand {
     }
 
     static KvCommand start(Cluster cluster, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
+        ProcessBuilder kv = java(KvMain.class.getName());
+        kv.command().addAll(List.of(arguments));
+        kv.command().add("--server");
+        kv.command()
+                .add(cluster.nodes().stream()
+                        .map(node -> node.address().grpc().toString())
+                        .collect(Collectors.joining(",")));
+        return start(kv, arguments[0]);
+    }
+
+    /** A program of the Java client's examples, from its source. */
+    static KvCommand example(Cluster cluster, String name) {
+        ProcessBuilder example = java("../examples/java-client/src/main/java/example/" + name + ".java");
+        example.environment()
+                .put("KV_SERVER", cluster.nodes().getFirst().address().grpc().toString());
+        return start(example, name);
+    }
+
+    private static ProcessBuilder java(String program) {
+        return new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
-                KvMain.class.getName()));
-        command.addAll(List.of(arguments));
-        command.add("--server");
-        command.add(cluster.nodes().stream()
-                .map(node -> node.address().grpc().toString())
-                .collect(Collectors.joining(",")));
+                program);
+    }
+
+    private static KvCommand start(ProcessBuilder builder, String name) {
         try {
-            Path output = Files.createTempFile("kv-" + arguments[0] + "-", ".out");
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
-            return new KvCommand(process, output);
+            Path output = Files.createTempFile("kv-" + name + "-", ".out");
+            return new KvCommand(
+                    builder.redirectErrorStream(true)
+                            .redirectOutput(output.toFile())
+                            .start(),
+                    output);
         } catch (IOException e) {
-            throw new UncheckedIOException(String.join(" ", command), e);
+            throw new UncheckedIOException(String.join(" ", builder.command()), e);
         }
     }
 

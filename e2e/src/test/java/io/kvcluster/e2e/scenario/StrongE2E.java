@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -55,10 +56,11 @@ final class StrongE2E {
     }
 
     @Test
-    void conditionsHoldAndHistoriesAreLinearizableWhileLeadersAreKilledAndPaused() {
+    void conditionsHoldAndHistoriesAreLinearizableWhileLeadersAreKilledAndPaused() throws InterruptedException {
         cluster.apply(Spec.of(target));
         cluster.awaitSettled();
         conditions();
+        javaExamples();
         history();
         cluster.delete();
     }
@@ -89,6 +91,24 @@ final class StrongE2E {
                 .isEqualTo(200);
         assertThat(nodes.getLast().get("seat", "consistency=strong").status()).isEqualTo(404);
         assertThat(leaderOf("seat")).isIn(cluster.podNames());
+    }
+
+    /** Two that count at once lose no step. */
+    private void javaExamples() throws InterruptedException {
+        List<KvCommand> programs = Stream.of("Greeting", "Counter", "Counter")
+                .map(name -> KvCommand.example(cluster, name))
+                .toList();
+        try {
+            for (KvCommand program : programs) {
+                assertThat(program.await(target.patience().toSeconds()))
+                        .as(program::output)
+                        .isZero();
+            }
+        } finally {
+            programs.forEach(KvCommand::kill);
+        }
+        assertThat(programs.stream().flatMap(program -> program.output().lines()))
+                .contains("hello from Java", "visits: 1", "visits: 2");
     }
 
     private void history() {
