@@ -208,7 +208,7 @@ public final class NodeCore {
                         rules.ending(keeper::current, self.storeId()),
                         listeners.replicas(),
                         rules.showsDurableOnly(),
-                        rules.leavesOwnedKeys()));
+                        rules::keeps));
 
         // 4. groups of replicas, for level strong
         groups = new Groups(

@@ -8,6 +8,7 @@ import io.kvcluster.node.repair.Repair;
 import io.kvcluster.node.repair.RepairEvents;
 import io.kvcluster.node.repair.RepairSetup;
 import io.kvcluster.node.replica.EpochGate;
+import io.kvcluster.node.replica.OwnershipRule;
 import io.kvcluster.node.replica.StampEnding;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.storage.RecordStore;
@@ -36,8 +37,8 @@ public interface NodeRules {
         return true;
     }
 
-    /** A key that the partition's group takes over, or owns, takes no write of a quorum any more. */
-    default boolean leavesOwnedKeys() {
+    /** Replicas leave a key to the partition's group when that takes it over. */
+    default boolean keeps(OwnershipRule rule) {
         return true;
     }
 

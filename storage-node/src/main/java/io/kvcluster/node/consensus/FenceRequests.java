@@ -17,10 +17,12 @@ import java.util.List;
 /** Fences keys here that a leader elsewhere takes over. */
 final class FenceRequests {
     private final List<PartitionReplica> replicas;
+    private final GroupSettings settings;
 
     /** @param replicas by partition */
-    FenceRequests(List<PartitionReplica> replicas) {
+    FenceRequests(List<PartitionReplica> replicas, GroupSettings settings) {
         this.replicas = replicas;
+        this.settings = settings;
     }
 
     void serve(PeerRequest request) throws UnreadableException {
@@ -31,7 +33,7 @@ final class FenceRequests {
             request.refuse(refusal);
             return;
         }
-        copy.fence(key, request.epoch(), new ReadListener() {
+        ReadListener leader = new ReadListener() {
             @Override
             public void held(Held held) {
                 FenceAnswer.Builder answer = FenceAnswer.newBuilder();
@@ -46,6 +48,11 @@ final class FenceRequests {
             public void refused(Refusal why) {
                 request.refuse(why);
             }
-        });
+        };
+        if (settings.keeps(GroupRule.ANSWER_BEHIND_THE_FENCE)) {
+            copy.fence(key, request.epoch(), leader);
+        } else {
+            copy.read(key, leader);
+        }
     }
 }

@@ -4,6 +4,10 @@ package io.kvcluster.node.consensus;
 public enum GroupRule {
     /** So many replicas are fenced that each quorum of writes, and each of reads, meets one. */
     FENCE_EACH_QUORUM,
+    /** While a partition moves, also the replicas that it moves to are fenced. */
+    FENCE_BOTH_SETS,
+    /** A replica tells what it holds only behind its fence. */
+    ANSWER_BEHIND_THE_FENCE,
     /** A leader that lost its place meanwhile may not use the answers: another may have taken the key over, and changed it. */
     TAKE_OVER_IN_ONE_TERM,
     /** A condition is judged by the latest entry of the key, committed or not. */

@@ -141,7 +141,7 @@ public final class Groups implements GroupLeaders {
                                 request.storeId(),
                                 request.message().getGroupMessage()));
         table.onNode(BodyCase.CONFIRM_REQUEST, followed::serve);
-        table.onPartition(BodyCase.FENCE_REQUEST, new FenceRequests(setup.replicas())::serve);
+        table.onPartition(BodyCase.FENCE_REQUEST, new FenceRequests(setup.replicas(), setup.settings())::serve);
     }
 
     /** This store has all that the other one held when it had applied the group's entries up to an index. On the partition's loop. */

@@ -66,9 +66,13 @@ final class TakeOver {
 
     void start() {
         group.copy().hold(key, this);
-        ring.holders(partition).stream()
-                .filter(member -> !byOwnCopy || member.getStoreId().equals(ties.storeId()))
-                .forEach(this::ask);
+        ring.holders(partition).stream().filter(this::isAsked).forEach(this::ask);
+    }
+
+    private boolean isAsked(Member member) {
+        boolean counts = ties.keeps(GroupRule.FENCE_BOTH_SETS)
+                || ring.replicas(partition).contains(member);
+        return member.getStoreId().equals(ties.storeId()) || (counts && !byOwnCopy);
     }
 
     private void ask(Member member) {
@@ -178,7 +182,12 @@ final class TakeOver {
     private boolean isEnough() {
         return byOwnCopy
                 || (isEnough(ring.replicas(partition), ring.read(partition), ring.write(partition))
-                        && isEnough(ring.target(partition), ring.targetRead(partition), ring.targetWrite(partition)));
+                        && isEnoughOfTarget());
+    }
+
+    private boolean isEnoughOfTarget() {
+        return !ties.keeps(GroupRule.FENCE_BOTH_SETS)
+                || isEnough(ring.target(partition), ring.targetRead(partition), ring.targetWrite(partition));
     }
 
     /**

@@ -31,6 +31,16 @@ record Quorum(int replicas, int reads, int writes, boolean question, boolean wri
         default int targetHolders(Quorum target, boolean asked) {
             return asked ? target.keepers() : target.holders();
         }
+
+        /** A read that meets a fence or an owner goes to the leader, if its level promises what was acknowledged. */
+        default boolean leavesToGroup(Quorum read) {
+            return read.overlaps();
+        }
+
+        /** A write that fences refused may have been in time at another replica: it never ends as not applied. */
+        default boolean doubtsFencedWrites() {
+            return true;
+        }
     }
 
     Quorum {

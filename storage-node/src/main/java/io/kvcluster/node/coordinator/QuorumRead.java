@@ -174,7 +174,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
         if (isOver()) {
             return;
         }
-        if (KeyRecord.isOfGroup(copy.generation()) && quorums.asked().overlaps()) {
+        if (KeyRecord.isOfGroup(copy.generation()) && replication.node().rule().leavesToGroup(quorums.asked())) {
             leaveToGroup(); // a majority has what the group decided in its logs, and not yet where reads look
             return;
         }

@@ -161,7 +161,11 @@ final class QuorumWrite extends Operation implements StampListener {
         }
         if (!enough(possible) && !askedLeader) {
             askedLeader = true;
-            execution.askLeader(this::takenOver);
+            if (replication.node().rule().doubtsFencedWrites()) {
+                execution.askLeader(this::takenOver);
+            } else {
+                finish(notApplied(Refusal.OWNED));
+            }
         }
     }
 

@@ -115,8 +115,8 @@ final class KeyScans {
         return new GroupSide.Releasable(keys, page.rows().isEmpty() ? Optional.empty() : next(page));
     }
 
-    /** As {@link RepairSide#collect}. */
-    Collected collect(Optional<Key> after, int rows) {
+    /** As {@link RepairSide#collect}. @param leavesGroupKeys false in tests that see whether that is missed */
+    Collected collect(Optional<Key> after, int rows, boolean leavesGroupKeys) {
         RecordStore store = copy.store();
         long watermark = store.repairedUpTo(copy.partition());
         int collected = 0;
@@ -128,9 +128,8 @@ final class KeyScans {
             if (meta == null) {
                 return new Collected(collected, Optional.empty());
             }
-            if (Collectable.at(meta, watermark)
-                    && !changes.isPending(row.key())
-                    && store.forget(copy.partition(), row.key(), row.at())) {
+            boolean gone = leavesGroupKeys ? Collectable.at(meta, watermark) : Collectable.isOver(meta, watermark);
+            if (gone && !changes.isPending(row.key()) && store.forget(copy.partition(), row.key(), row.at())) {
                 copy.tree().replaced(row.key(), meta, null);
                 collected++;
             }

@@ -66,6 +66,16 @@ final class Ownership {
         };
     }
 
+    /** What {@link OwnershipRule#MERGE_BEHIND_FENCES} forbids: a quorum's record counts as taken, and is not. */
+    static Change stoppedByFences(KeyRecord incoming, Change change) {
+        return (meta, full) -> {
+            boolean here = meta != null && meta.generation() == KeyRecord.FENCED && incoming.generation() == 0;
+            return here || incoming.generation() == KeyRecord.FENCED
+                    ? Decision.Covered.COVERED
+                    : change.decide(meta, full);
+        };
+    }
+
     static KeyRecord withoutFence(KeyRecord record) {
         return record.generation() == KeyRecord.FENCED ? record.of(0) : record;
     }

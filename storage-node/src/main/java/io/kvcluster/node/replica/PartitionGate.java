@@ -2,6 +2,7 @@ package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.storage.RecordStore;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Judges whether one partition's copy may act for a message. On the partition's loop. */
@@ -9,11 +10,17 @@ final class PartitionGate {
     private final int partition;
     private final EpochGate gate;
     private final RecordStore store;
+    private final Predicate<OwnershipRule> ownership;
 
-    PartitionGate(int partition, EpochGate gate, RecordStore store) {
+    PartitionGate(int partition, EpochGate gate, RecordStore store, Predicate<OwnershipRule> ownership) {
         this.partition = partition;
         this.gate = gate;
         this.store = store;
+        this.ownership = ownership;
+    }
+
+    boolean keeps(OwnershipRule rule) {
+        return ownership.test(rule);
     }
 
     boolean isWrittenByLeader() {

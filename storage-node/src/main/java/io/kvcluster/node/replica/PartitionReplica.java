@@ -7,6 +7,7 @@ import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.KeyRecord;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +28,11 @@ public final class PartitionReplica {
     private final RepairWrites repairWrites;
     private final RepairSide repair;
     private final GroupSide group;
-    private final boolean leavesOwnedKeys;
 
     /**
      * @param actor whose stamps this store gives
      * @param showsDurableOnly false in tests that see whether that is missed
-     * @param leavesOwnedKeys the same
+     * @param ownership the same, for each rule
      */
     PartitionReplica(
             StoredCopy copy,
@@ -43,9 +43,8 @@ public final class PartitionReplica {
             ReplicaEvents events,
             LargeReads largeReads,
             boolean showsDurableOnly,
-            boolean leavesOwnedKeys) {
-        this.leavesOwnedKeys = leavesOwnedKeys;
-        this.gate = new PartitionGate(copy.partition(), gate, copy.store());
+            Predicate<OwnershipRule> ownership) {
+        this.gate = new PartitionGate(copy.partition(), gate, copy.store(), ownership);
         this.merging = merging;
         this.stamps = stamps;
         this.records = copy.records();
@@ -158,7 +157,7 @@ public final class PartitionReplica {
                 listener.refused(why);
             }
         };
-        if (ofRead) {
+        if (ofRead && gate.keeps(OwnershipRule.REFUSE_WRITE_BACKS)) {
             repairWrites.writeBack(key, incoming, encoded, epoch, pastExpiry);
         } else {
             repairWrites.merge(key, incoming, encoded, epoch, pastExpiry);
@@ -182,7 +181,7 @@ public final class PartitionReplica {
     }
 
     private Change ofQuorum(Key key, Change change) {
-        return leavesOwnedKeys
+        return gate.keeps(OwnershipRule.REFUSE_WRITES)
                 ? Ownership.ofQuorum(() -> group.claims(key) || gate.isWrittenByLeader(), change)
                 : change;
     }

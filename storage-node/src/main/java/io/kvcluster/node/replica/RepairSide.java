@@ -173,7 +173,7 @@ public final class RepairSide {
 
     /** Forgets tombstones that the watermark covers, among up to {@code rows} keys. */
     public Collected collect(Optional<Key> after, int rows) {
-        return scans.collect(after, rows);
+        return scans.collect(after, rows, gate.keeps(OwnershipRule.NEVER_COLLECT));
     }
 
     // --- records

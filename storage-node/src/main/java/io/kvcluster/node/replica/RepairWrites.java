@@ -41,6 +41,9 @@ final class RepairWrites {
         KeyRecord incoming = Ownership.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
         Change change = Ownership.ofRepair(incoming, ofOthers(incoming, encoded));
+        if (!gate.keeps(OwnershipRule.MERGE_BEHIND_FENCES)) {
+            change = Ownership.stoppedByFences(record, change);
+        }
         changes.changeLater(key, change, new JudgedWrite(gate, epoch, listener));
     }
 

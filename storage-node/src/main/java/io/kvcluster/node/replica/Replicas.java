@@ -7,6 +7,7 @@ import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.HlcClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Makes the replicas of a store: one for each partition, a clock of stamps for each loop. */
@@ -21,7 +22,7 @@ public final class Replicas {
      * @param time of the whole node
      * @param ending of each stamp
      * @param showsDurableOnly a question that meets a version on its way to the disk waits for it
-     * @param leavesOwnedKeys a key that the partition's group takes over, or owns, takes nothing of a quorum
+     * @param ownership whether a rule is kept
      */
     public record Shared(
             Actor actor,
@@ -34,7 +35,7 @@ public final class Replicas {
             StampEnding ending,
             ReplicaEvents events,
             boolean showsDurableOnly,
-            boolean leavesOwnedKeys) {}
+            Predicate<OwnershipRule> ownership) {}
 
     private Replicas() {}
 
@@ -59,7 +60,7 @@ public final class Replicas {
                     shared.events(),
                     largeReads.get(loop),
                     shared.showsDurableOnly(),
-                    shared.leavesOwnedKeys()));
+                    shared.ownership()));
         }
         return List.copyOf(replicas);
     }

@@ -229,7 +229,7 @@ final class SimulatedCluster {
                             new StampEnding(() -> current, actor.storeIdText()),
                             new QuietReplicaEvents(),
                             true,
-                            true));
+                            _ -> true));
             Coordination made = new Coordination(
                     new Coordination.Setup(
                             "node-" + number,

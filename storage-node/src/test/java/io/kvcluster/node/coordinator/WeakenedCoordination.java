@@ -15,12 +15,7 @@ public final class WeakenedCoordination {
 
     /** While a partition moves, an answer is held by enough of the old replicas alone. */
     public static Coordination writesBackToOldSetOnly(Coordination.Setup setup, OperationEvents events) {
-        return new Coordination(setup, events, new Quorum.Rule() {
-            @Override
-            public Quorum of(ConsistencyLevel level, int replicas, int reads, int writes) {
-                return Quorum.of(level, replicas, reads, writes);
-            }
-
+        return new Coordination(setup, events, new Designed() {
             @Override
             public int targetHolders(Quorum target, boolean asked) {
                 return 0;
@@ -30,12 +25,7 @@ public final class WeakenedCoordination {
 
     /** While a partition moves, one of the replicas that it moves to is enough for a write. */
     public static Coordination acknowledgesByOldSetOnly(Coordination.Setup setup, OperationEvents events) {
-        return new Coordination(setup, events, new Quorum.Rule() {
-            @Override
-            public Quorum of(ConsistencyLevel level, int replicas, int reads, int writes) {
-                return Quorum.of(level, replicas, reads, writes);
-            }
-
+        return new Coordination(setup, events, new Designed() {
             @Override
             public Quorum target(ConsistencyLevel level, int replicas, int reads, int writes) {
                 Quorum designed = Quorum.of(level, replicas, reads, writes);
@@ -49,5 +39,32 @@ public final class WeakenedCoordination {
             Quorum designed = Quorum.of(level, replicas, reads, writes);
             return new Quorum(replicas, designed.reads(), designed.writes(), designed.question(), false);
         });
+    }
+
+    /** Quorums answer a read although they met a fence or an owner. */
+    public static Coordination readsOwnedKeys(Coordination.Setup setup, OperationEvents events) {
+        return new Coordination(setup, events, new Designed() {
+            @Override
+            public boolean leavesToGroup(Quorum read) {
+                return false;
+            }
+        });
+    }
+
+    /** A write that was sent, and that fences refused, is said not to be applied. */
+    public static Coordination deniesFencedWrites(Coordination.Setup setup, OperationEvents events) {
+        return new Coordination(setup, events, new Designed() {
+            @Override
+            public boolean doubtsFencedWrites() {
+                return false;
+            }
+        });
+    }
+
+    private static class Designed implements Quorum.Rule {
+        @Override
+        public Quorum of(ConsistencyLevel level, int replicas, int reads, int writes) {
+            return Quorum.of(level, replicas, reads, writes);
+        }
     }
 }

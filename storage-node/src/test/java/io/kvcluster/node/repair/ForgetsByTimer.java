@@ -32,7 +32,7 @@ public final class ForgetsByTimer extends RecordsAround {
     }
 
     /** Somebody looks, again and again. */
-    private static void collectForEver(List<RepairSide> sides) {
+    public static void collectForEver(List<RepairSide> sides) {
         sides.forEach(side -> side.loop().post(() -> collectAgain(side)));
     }
 

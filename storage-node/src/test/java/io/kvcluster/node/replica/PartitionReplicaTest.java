@@ -182,7 +182,7 @@ class PartitionReplicaTest {
                 events,
                 new LargeReads(),
                 true,
-                true);
+                _ -> true);
     }
 
     private static Ring ring(long epoch) {

@@ -34,6 +34,7 @@ public final class SimulatedDisk implements Disk {
     private int readsToFail;
     private Optional<String> ignoredForces = Optional.empty();
     private Optional<String> failingForce = Optional.empty();
+    private boolean repeatsFailedForces;
     private String fullAtForce = "";
     private int forcesWhenFull;
 
@@ -175,6 +176,11 @@ public final class SimulatedDisk implements Disk {
         failingForce = Optional.of(namePart);
     }
 
+    /** As if whoever forces tried once more after {@link #failForce}, and believed the second answer. */
+    public void repeatFailedForces() {
+        repeatsFailedForces = true;
+    }
+
     /** So many forces of files whose names start so find only then that the disk is full, as on thin volumes; nobody knows what they wrote. */
     public void fullAtForces(String prefix, int forces) {
         fullAtForce = prefix;
@@ -232,6 +238,7 @@ public final class SimulatedDisk implements Disk {
             next.durableNames.put(each.getKey(), inode);
         }
         next.ignoredForces = ignoredForces;
+        next.repeatsFailedForces = repeatsFailedForces;
         next.capacity = capacity;
         return next;
     }
@@ -417,7 +424,10 @@ public final class SimulatedDisk implements Disk {
             operation();
             if (failingForce.isPresent() && isCalled(failingForce.get())) {
                 failingForce = Optional.empty();
-                throw new IOException(name + ": Input/output error");
+                if (!repeatsFailedForces) {
+                    throw new IOException(name + ": Input/output error");
+                }
+                inode.giveUp();
             }
             if (forcesWhenFull > 0 && name.startsWith(fullAtForce)) {
                 forcesWhenFull--;

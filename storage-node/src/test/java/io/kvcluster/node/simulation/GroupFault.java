@@ -3,15 +3,53 @@ package io.kvcluster.node.simulation;
 import io.kvcluster.node.NodeRules;
 import io.kvcluster.node.consensus.GroupRule;
 import io.kvcluster.node.consensus.GroupSettings;
+import io.kvcluster.node.coordinator.Coordination;
+import io.kvcluster.node.coordinator.OperationEvents;
+import io.kvcluster.node.coordinator.WeakenedCoordination;
+import io.kvcluster.node.repair.ForgetsByTimer;
+import io.kvcluster.node.repair.Repair;
+import io.kvcluster.node.repair.RepairEvents;
+import io.kvcluster.node.repair.RepairSetup;
+import io.kvcluster.node.replica.OwnershipRule;
+import io.kvcluster.node.storage.RecordStore;
+import io.kvcluster.node.storage.Store;
+import java.util.function.BiFunction;
 
 /** The rules by which groups and quorums decide on the same keys, each with one taken away. */
 enum GroupFault {
-    QUORUMS_WRITE_OWNED_KEYS(new NodeRules() {
+    QUORUMS_WRITE_OWNED_KEYS(without(OwnershipRule.REFUSE_WRITES)),
+    QUORUMS_WRITE_BACK_OWNED_KEYS(without(OwnershipRule.REFUSE_WRITE_BACKS), 1856),
+    QUORUMS_READ_OWNED_KEYS(coordinated(WeakenedCoordination::readsOwnedKeys)),
+    SKIP_VERSION_QUESTION(coordinated(WeakenedCoordination::withoutVersionQuestion)),
+    DENY_A_FENCED_WRITE(coordinated(WeakenedCoordination::deniesFencedWrites)),
+    COLLECT_OWNED_KEYS(new NodeRules() {
         @Override
-        public boolean leavesOwnedKeys() {
-            return false;
+        public boolean keeps(OwnershipRule rule) {
+            return rule != OwnershipRule.NEVER_COLLECT;
+        }
+
+        /** Repair itself looks only where it has counted tombstones of quorums. */
+        @Override
+        public Repair repair(RepairSetup setup, RepairEvents events) {
+            ForgetsByTimer.collectForEver(setup.sides());
+            return new Repair(setup, events);
         }
     }),
+    FORGET_FENCES(
+            new NodeRules() {
+                @Override
+                public RecordStore records(Store store) {
+                    return new ForgetsFences(store);
+                }
+            },
+            200) {
+        /** The last look at the disks sees fences that the nodes forgot: that says nothing of what clients saw. */
+        @Override
+        boolean isShownBy(String violation) {
+            return !violation.startsWith("no progress");
+        }
+    },
+    ANSWER_WITHOUT_A_FENCE(without(GroupRule.ANSWER_BEHIND_THE_FENCE)),
     FENCE_TOO_FEW(without(GroupRule.FENCE_EACH_QUORUM)),
     TAKE_OVER_ACROSS_TERMS(without(GroupRule.TAKE_OVER_IN_ONE_TERM)),
     JUDGE_BY_WHAT_IS_COMMITTED(without(GroupRule.JUDGE_BY_THE_WHOLE_LOG)),
@@ -20,12 +58,49 @@ enum GroupFault {
     MISMATCH_OF_AN_OLD_LEADER(without(GroupRule.CONFIRM_A_MISMATCH));
 
     private final NodeRules rules;
+    private final long known;
 
     GroupFault(NodeRules rules) {
-        this.rules = rules;
+        this(rules, SimRuns.FIRST_SEED);
     }
 
-    private static NodeRules without(GroupRule rule) {
+    /** @param known a seed that showed it, where few do */
+    GroupFault(NodeRules rules, long known) {
+        this.rules = rules;
+        this.known = known;
+    }
+
+    boolean isShownBy(String violation) {
+        return true;
+    }
+
+    /** Of those that few seeds show, five times as many are searched. */
+    boolean isFound(long seeds) {
+        return SimRuns.oneShows(
+                known == SimRuns.FIRST_SEED ? seeds : 5 * seeds,
+                seed -> run(seed).violation().filter(this::isShownBy).isPresent(),
+                known);
+    }
+
+    private static NodeRules coordinated(BiFunction<Coordination.Setup, OperationEvents, Coordination> weakened) {
+        return new NodeRules() {
+            @Override
+            public Coordination coordination(Coordination.Setup setup, OperationEvents events) {
+                return weakened.apply(setup, events);
+            }
+        };
+    }
+
+    static NodeRules without(OwnershipRule broken) {
+        return new NodeRules() {
+            @Override
+            public boolean keeps(OwnershipRule rule) {
+                return rule != broken;
+            }
+        };
+    }
+
+    static NodeRules without(GroupRule rule) {
         return new NodeRules() {
             @Override
             public GroupSettings groups(GroupSettings designed) {

@@ -2,6 +2,7 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.NodeRules;
 import io.kvcluster.node.seams.SimEnvironment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -75,18 +76,34 @@ class GroupsSimTest {
         assertThat(kind.run(seed, false).violation()).isEmpty();
     }
 
-    @Test
-    void aGroupThatIsLeftBehindIsMissed() {
-        assertThat(SimRuns.showsFault(
-                        2 * SEEDS, seed -> MoveFault.LEAVE_A_GROUP_BEHIND.runUnder(Policy.GROUPS, seed), 26))
+    @ParameterizedTest
+    @CsvSource({"LEAVE_A_GROUP_BEHIND, 26", "FENCE_THE_OLD_SET_ONLY, 74"})
+    void aRuleOfMovesThatIsTakenAwayIsMissed(MoveFault fault, long known) {
+        assertThat(SimRuns.showsFault(2 * SEEDS, seed -> fault.runUnder(Policy.GROUPS, seed), known))
                 .isTrue();
+    }
+
+    /** It takes a power cut after the failure, and a page that no later group wrote again. */
+    @Test
+    void aFailedFsyncThatIsRepeatedIsNoticed() {
+        long known = 640;
+        assertThat(SimRuns.showsFault(
+                        10 * SEEDS,
+                        seed -> Simulation.run(
+                                SimPlan.of(seed).under(Policy.GROUPS),
+                                NodeRules.DESIGNED,
+                                Simulation.Sabotage.SECOND_FSYNC,
+                                false),
+                        known))
+                .isTrue();
+        assertThat(SimRuns.Kind.GROUPS.run(known, false).violation()).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
     void aRuleThatIsTakenAwayIsMissed(GroupFault fault) {
-        assertThat(SimRuns.showsFault(2 * SEEDS, fault::run))
-                .as("one of " + 2 * SEEDS + " seeds shows that " + fault + " breaks a promise")
+        assertThat(fault.isFound(2 * SEEDS))
+                .as("a seed shows that " + fault + " breaks a promise")
                 .isTrue();
     }
 }

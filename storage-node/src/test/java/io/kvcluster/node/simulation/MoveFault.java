@@ -2,11 +2,13 @@ package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeRules;
 import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.consensus.GroupRule;
 import io.kvcluster.node.coordinator.Coordination;
 import io.kvcluster.node.coordinator.OperationEvents;
 import io.kvcluster.node.coordinator.WeakenedCoordination;
 import io.kvcluster.node.peer.MembersClock;
 import io.kvcluster.node.replica.EpochGate;
+import io.kvcluster.node.replica.OwnershipRule;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
@@ -163,6 +165,18 @@ enum MoveFault {
             return with(report, report.epoch(), report.copies());
         }
     },
+    FENCE_THE_OLD_SET_ONLY {
+        @Override
+        NodeRules rules() {
+            return GroupFault.without(GroupRule.FENCE_BOTH_SETS);
+        }
+    },
+    COPY_NOTHING_THAT_IS_FENCED {
+        @Override
+        NodeRules rules() {
+            return GroupFault.without(OwnershipRule.MERGE_BEHIND_FENCES);
+        }
+    },
     UNKNOWN_IS_DRAINED {
         @Override
         boolean takesForDrained(boolean heard, boolean nameOwnedNothing) {
@@ -184,6 +198,11 @@ enum MoveFault {
 
     boolean takesForDrained(boolean heard, boolean nameOwnedNothing) {
         return false;
+    }
+
+    /** Those that change nothing without Raft groups. */
+    static List<MoveFault> ofGroups() {
+        return List.of(LEAVE_A_GROUP_BEHIND, FENCE_THE_OLD_SET_ONLY, COPY_NOTHING_THAT_IS_FENCED);
     }
 
     /** Those that break a promise when a cluster gets a single leader, or has it no more. */

@@ -38,7 +38,9 @@ class MoveSimTest {
                 "END_WRITE_BOTH_EARLY",
                 "SKIP_BARRIER",
                 "STAMP_BY_THE_OWN_CLOCK",
-                "LEAVE_A_GROUP_BEHIND"
+                "LEAVE_A_GROUP_BEHIND",
+                "FENCE_THE_OLD_SET_ONLY",
+                "COPY_NOTHING_THAT_IS_FENCED"
             })
     void aRuleThatIsTakenAwayIsMissed(MoveFault fault) {
         assertThat(SimRuns.showsFault(SEEDS_OF_A_FAULT, seed -> MovingSimulation.run(seed, fault, false)))

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -113,12 +114,12 @@ final class SimRuns {
      * code changes what a seed does
      */
     static boolean showsFault(long seeds, LongFunction<Simulation.Result> run, long... known) {
-        return oneIsViolated(LongStream.of(known), run)
-                || oneIsViolated(LongStream.range(FIRST_SEED, FIRST_SEED + seeds), run);
+        return oneShows(seeds, seed -> run.apply(seed).violation().isPresent(), known);
     }
 
-    private static boolean oneIsViolated(LongStream seeds, LongFunction<Simulation.Result> run) {
-        return seeds.parallel().anyMatch(seed -> run.apply(seed).violation().isPresent());
+    static boolean oneShows(long seeds, LongPredicate shows, long... known) {
+        return LongStream.of(known).parallel().anyMatch(shows)
+                || LongStream.range(FIRST_SEED, FIRST_SEED + seeds).parallel().anyMatch(shows);
     }
 
     private synchronized void add(Simulation.Result result, long seeds, long began, Consumer<String> progress) {
@@ -215,15 +216,15 @@ final class SimRuns {
             case STILL -> Stream.of(SeededFault.values()).forEach(fault -> faults.put(fault.name(), fault::run));
             case GROUPS -> Stream.of(GroupFault.values()).forEach(fault -> faults.put(fault.name(), fault::run));
             case MOVING_GROUPS ->
-                faults.put(
-                        MoveFault.LEAVE_A_GROUP_BEHIND.name(),
-                        seed -> MoveFault.LEAVE_A_GROUP_BEHIND.runUnder(Policy.GROUPS, seed));
+                MoveFault.ofGroups()
+                        .forEach(fault -> faults.put(fault.name(), seed -> fault.runUnder(Policy.GROUPS, seed)));
             case MODES ->
                 MoveFault.ofModes()
                         .forEach(fault -> faults.put(fault.name(), seed -> fault.runUnder(Policy.MODES, seed)));
             case MOVING ->
                 Stream.of(MoveFault.values())
-                        .filter(fault -> fault != MoveFault.NONE && fault != MoveFault.LEAVE_A_GROUP_BEHIND)
+                        .filter(fault ->
+                                fault != MoveFault.NONE && !MoveFault.ofGroups().contains(fault))
                         .forEach(fault -> faults.put(fault.name(), seed -> MovingSimulation.run(seed, fault, false)));
         }
         faults.keySet().removeIf(name -> !only.isEmpty() && !name.equals(only));

@@ -73,13 +73,17 @@ final class Simulation {
         this.faults = new Faults(cluster, clients::watch);
         if (sabotage == Sabotage.NO_FSYNC) {
             cluster.machines.forEach(machine -> machine.disk.ignoreForceOf("log/"));
+        } else if (sabotage == Sabotage.SECOND_FSYNC) {
+            cluster.machines.forEach(machine -> machine.disk.repeatFailedForces());
         }
     }
 
     /** What is wrong with the world itself, in tests of the checks. */
     enum Sabotage {
         NOTHING,
-        NO_FSYNC
+        NO_FSYNC,
+        /** A failed fsync is repeated, and the second one says that all is well. */
+        SECOND_FSYNC
     }
 
     static Result run(long seed) {

@@ -10,6 +10,7 @@ import io.kvcluster.node.repair.Repair;
 import io.kvcluster.node.repair.RepairEvents;
 import io.kvcluster.node.repair.RepairSetup;
 import io.kvcluster.node.replica.EpochGate;
+import io.kvcluster.node.replica.OwnershipRule;
 import io.kvcluster.node.replica.StampEnding;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
@@ -109,8 +110,8 @@ final class WatchedRules implements NodeRules {
     }
 
     @Override
-    public boolean leavesOwnedKeys() {
-        return rules.leavesOwnedKeys();
+    public boolean keeps(OwnershipRule rule) {
+        return rules.keeps(rule);
     }
 
     @Override

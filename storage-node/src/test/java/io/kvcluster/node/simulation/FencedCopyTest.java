@@ -1,0 +1,68 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.replica.Held;
+import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.replica.ReadListener;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** A partition is copied between the fences of a key and its first entry. Chance does not give that: the moment is short. */
+class FencedCopyTest {
+    private static final int PARTITION = 0;
+
+    @Test
+    void aCompleteCopyHasWhatLayBehindTheFences() {
+        assertThat(copied(MoveFault.NONE)).containsExactly("acknowledged");
+    }
+
+    @Test
+    void withoutTheRuleItLacksAnAcknowledgedWrite() {
+        assertThat(copied(MoveFault.COPY_NOTHING_THAT_IS_FENCED)).isEmpty();
+    }
+
+    private static List<String> copied(MoveFault fault) {
+        MoveScript script = new MoveScript(3, 3, fault);
+        Key key = script.keyOf(PARTITION);
+        SimMachine copies = script.cluster.machines.getLast();
+        assertThat(script.put(copies, key, "acknowledged", ConsistencyLevel.ALL))
+                .isInstanceOf(Outcome.Applied.class);
+        script.othersThan(copies).forEach(other -> fence(script, other, key));
+
+        script.empty(copies, PARTITION);
+        script.exchangeNow(copies, PARTITION);
+        script.await(
+                "the copy is complete",
+                () -> !Objects.requireNonNull(copies.core()).store().suspect(PARTITION));
+        return script.get(copies, key, ConsistencyLevel.LOCAL);
+    }
+
+    /** As a leader does that ends right after. */
+    private static void fence(MoveScript script, SimMachine machine, Key key) {
+        PartitionReplica replica =
+                Objects.requireNonNull(machine.core()).replicas().get(PARTITION);
+        AtomicBoolean fenced = new AtomicBoolean();
+        ReadListener leader = new ReadListener() {
+            @Override
+            public void held(Held held) {
+                fenced.set(true);
+            }
+
+            @Override
+            public void refused(Refusal why) {
+                throw new AssertionError(why);
+            }
+        };
+        replica.repair()
+                .loop()
+                .post(() -> replica.group().fence(key, script.ring().epoch(), leader));
+        script.await(machine.name + " is fenced", fenced::get);
+    }
+}

@@ -1,0 +1,78 @@
+package io.kvcluster.node.simulation;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.storage.RecordStore;
+import io.kvcluster.node.storage.RecordsAround;
+import io.kvcluster.node.storage.log.Location;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordCodec;
+import io.kvcluster.node.version.RecordMeta;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** A seeded fault: a fence holds only as long as the process that made it. */
+final class ForgetsFences extends RecordsAround {
+    private final Set<Key> written = new HashSet<>();
+
+    ForgetsFences(RecordStore records) {
+        super(records);
+    }
+
+    @Override
+    public void append(int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
+        super.append(partition, key, meta, record, hlc, result -> {
+            if (result instanceof AppendResult.Durable) {
+                written.add(key);
+            }
+            done.accept(result);
+        });
+    }
+
+    @Override
+    public Lookup lookup(int partition, Key key) {
+        Lookup held = super.lookup(partition, key);
+        return held instanceof Lookup.Found(byte[] meta, Location at, long lsn)
+                ? new Lookup.Found(meta(key, meta), at, lsn)
+                : held;
+    }
+
+    @Override
+    public Scan scan(int partition, Optional<Key> after, int limit) {
+        Scan held = super.scan(partition, after, limit);
+        return held instanceof Scan.Page page
+                ? new Scan.Page(
+                        page.rows().stream()
+                                .map(row -> new Row(row.key(), meta(row.key(), row.meta()), row.at(), row.lsn()))
+                                .toList(),
+                        page.last())
+                : held;
+    }
+
+    @Override
+    public void read(int partition, Key key, Location at, Consumer<ReadResult> done) {
+        super.read(
+                partition,
+                key,
+                at,
+                held -> done.accept(
+                        held instanceof ReadResult.Bytes(byte[] bytes)
+                                ? new ReadResult.Bytes(record(key, bytes))
+                                : held));
+    }
+
+    private byte[] meta(Key key, byte[] held) {
+        RecordMeta meta = RecordCodec.decodeMeta(held);
+        return isForgotten(key, meta) ? RecordCodec.encode(new RecordMeta(0, meta.siblings(), meta.context())) : held;
+    }
+
+    private byte[] record(Key key, byte[] held) {
+        KeyRecord record = RecordCodec.decode(held);
+        return isForgotten(key, record.meta()) ? RecordCodec.encode(record.of(0)) : held;
+    }
+
+    private boolean isForgotten(Key key, RecordMeta meta) {
+        return meta.generation() == KeyRecord.FENCED && !written.contains(key);
+    }
+}
