@@ -282,6 +282,17 @@ public final class Ring {
         return replicasByPartition.get(partition).size() / 2 + 1;
     }
 
+    /** The epoch of the ring that applied the latest forced recovery; 0 if there was none. */
+    public long recoveryEpoch() {
+        return table.getRecovery().getEpoch();
+    }
+
+    /** Whether a forced recovery excluded the store from the cluster. */
+    public boolean isExcluded(String storeId) {
+        return table.hasRecovery()
+                && table.getRecovery().getExcludedStoresList().contains(storeId);
+    }
+
     /** The epoch of the last ring that changed the partition: messages of an older one are refused. */
     public long changedEpoch(int partition) {
         return partitions[partition].getChangedEpoch();

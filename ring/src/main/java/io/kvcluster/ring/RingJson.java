@@ -13,6 +13,7 @@ import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.proto.ring.Move;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.proto.ring.Partition;
+import io.kvcluster.proto.ring.Recovery;
 import io.kvcluster.proto.ring.ReplicationDelay;
 import io.kvcluster.proto.ring.RingTable;
 import java.util.List;
@@ -47,6 +48,9 @@ public final class RingJson {
         if (table.getNextMemberIndex() != 0) {
             field(out, "nextMemberIndex", Integer.toUnsignedLong(table.getNextMemberIndex()))
                     .append(",\n");
+        }
+        if (table.hasRecovery()) {
+            writeRecovery(out, table.getRecovery());
         }
         out.append("\"members\": [");
         for (int i = 0; i < table.getMembersCount(); i++) {
@@ -127,6 +131,14 @@ public final class RingJson {
         out.append('}');
     }
 
+    private static void writeRecovery(StringBuilder out, Recovery recovery) {
+        field(out.append("\"recovery\": {"), "epoch", recovery.getEpoch()).append(", \"excludedStores\": [");
+        for (int i = 0; i < recovery.getExcludedStoresCount(); i++) {
+            quoted(out.append(i == 0 ? "" : ","), recovery.getExcludedStores(i));
+        }
+        out.append("]},\n");
+    }
+
     private static void writeDelay(StringBuilder out, ReplicationDelay delay) {
         out.append(", \"replicationDelay\": {");
         writeBounds(out, delay.getMinMillis(), delay.getMaxMillis());
@@ -204,7 +216,11 @@ public final class RingJson {
     }
 
     private static StringBuilder field(StringBuilder out, String name, String value) {
-        out.append('"').append(name).append("\": \"");
+        return quoted(out.append('"').append(name).append("\": "), value);
+    }
+
+    private static StringBuilder quoted(StringBuilder out, String value) {
+        out.append('"');
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             switch (c) {

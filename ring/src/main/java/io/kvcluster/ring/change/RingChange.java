@@ -136,6 +136,8 @@ public final class RingChange {
         RingTable.Builder table = previous.table().toBuilder();
         edit.accept(table);
         table.setEpoch(previous.epoch() + 1).setPreviousHash(previous.hash()).setMode(SingleLeader.mode(table));
+        // A forced recovery changes every partition, so that all messages sent under an older ring are refused.
+        boolean recovered = table.getRecovery().getEpoch() != previous.recoveryEpoch();
         for (int p = 0; p < table.getPartitionsCount() && p < previous.partitions(); p++) {
             Partition before = previous.table().getPartitions(p);
             Partition after = table.getPartitions(p).toBuilder()
@@ -143,7 +145,7 @@ public final class RingChange {
                     .build();
             table.setPartitions(
                     p,
-                    after.equals(before)
+                    after.equals(before) && !recovered
                             ? before
                             : after.toBuilder()
                                     .setChangedEpoch(table.getEpoch())

@@ -12,9 +12,9 @@ final class Handshake {
     /**
      * 2: exchanges between replicas. 3: messages of more than {@link Limits#PEER_FRAME_BYTES}. 4: partition and deadline of a request in the
      * head of the message. 5: Raft groups. 6: keys that groups give back. 7: reads of several groups are
-     * confirmed together.
+     * confirmed together. 8: forced recovery; heartbeats report a full disk.
      */
-    static final int PROTOCOL_MAX = 7;
+    static final int PROTOCOL_MAX = 8;
 
     /** Since which one. Earlier releases end the link for a larger message. */
     static final int LARGE_MESSAGES = 3;
