@@ -7,6 +7,7 @@ import io.kvcluster.ring.change.GroupReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A node's last report. Rooms that decide something ask the questions below instead of comparing fields, so that each answer has
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param version of the software
  * @param load figures that change all the time and start no pass
  * @param moves the node's part in moves of partitions
+ * @param health the partitions that cannot serve; empty before the first ring, and from a release that does not report them
  */
 public record NodeReport(
         String name,
@@ -41,7 +43,8 @@ public record NodeReport(
         Map<String, Boolean> peers,
         String version,
         Load load,
-        Moves moves) {
+        Moves moves,
+        Optional<PartitionHealth> health) {
     public NodeReport {
         peers = Map.copyOf(peers);
     }
@@ -167,6 +170,29 @@ public record NodeReport(
         }
     }
 
+    /**
+     * The node's partitions that cannot serve requests, by cause.
+     *
+     * @param leaderless the node has known no leader of the Raft group for at least three seconds
+     * @param incomplete the replica lost Raft entries or records, and no leader has restored it
+     * @param suspect the replica may lack records, and serves no reads until anti-entropy repair has completed
+     * @param stalled the node leads the Raft group but cannot commit
+     * @param usesRaft the node takes part in at least one Raft group
+     */
+    public record PartitionHealth(
+            Set<Integer> leaderless,
+            Set<Integer> incomplete,
+            Set<Integer> suspect,
+            Set<Integer> stalled,
+            boolean usesRaft) {
+        public PartitionHealth {
+            leaderless = Set.copyOf(leaderless);
+            incomplete = Set.copyOf(incomplete);
+            suspect = Set.copyOf(suspect);
+            stalled = Set.copyOf(stalled);
+        }
+    }
+
     /** The same report without the figures that change all the time: two reports that are equal here give the same decisions. */
     NodeReport withoutLoad() {
         return new NodeReport(
@@ -186,6 +212,7 @@ public record NodeReport(
                 peers,
                 version,
                 Load.NONE,
-                moves.withoutLoad());
+                moves.withoutLoad(),
+                health);
     }
 }

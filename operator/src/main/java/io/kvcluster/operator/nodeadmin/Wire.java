@@ -2,6 +2,7 @@ package io.kvcluster.operator.nodeadmin;
 
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.Moves;
+import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.proto.admin.AddressHint;
 import io.kvcluster.proto.admin.CopyStatus;
@@ -16,6 +17,7 @@ import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.GroupReport;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Translates between the admin protocol and the operator's records. No other class interprets a NodeStatus. */
@@ -63,7 +65,21 @@ final class Wire {
                         status.getFollowsMoves(),
                         status.getCopiesList().stream().map(Wire::copy).toList(),
                         drain(status),
-                        groups(status)));
+                        groups(status)),
+                health(status));
+    }
+
+    private static Optional<PartitionHealth> health(NodeStatus status) {
+        if (!status.hasHealth()) {
+            return Optional.empty();
+        }
+        var health = status.getHealth();
+        return Optional.of(new PartitionHealth(
+                Set.copyOf(health.getLeaderlessList()),
+                Set.copyOf(health.getIncompleteList()),
+                Set.copyOf(health.getSuspectList()),
+                Set.copyOf(health.getStalledList()),
+                health.getUsesRaft()));
     }
 
     private static Optional<List<GroupReport>> groups(NodeStatus status) {

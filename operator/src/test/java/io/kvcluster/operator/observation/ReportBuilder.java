@@ -3,6 +3,7 @@ package io.kvcluster.operator.observation;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.Moves;
+import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
@@ -33,6 +34,10 @@ public final class ReportBuilder {
     public boolean leader;
     /** Empty: of a release that knows none. */
     public Optional<List<GroupReport>> groups = Optional.empty();
+    /** Empty for a release that does not report partition health. */
+    public Optional<PartitionHealth> health = Optional.empty();
+
+    public boolean diskFull;
 
     ReportBuilder(String name, String storeId) {
         this.name = name;
@@ -56,12 +61,13 @@ public final class ReportBuilder {
                 hash,
                 0,
                 suspects,
-                false,
+                diskFull,
                 clockOutOfStep,
                 leader,
                 peers,
                 "1.0",
                 load,
-                new Moves(follows, copies, drain, groups));
+                new Moves(follows, copies, drain, groups),
+                health);
     }
 }
