@@ -7,6 +7,7 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.replica.RepairSide;
 import io.kvcluster.node.seams.Loop;
@@ -45,9 +46,19 @@ final class MoveScript {
     }
 
     MoveScript(int machines, int replicas, int reads, int writes, SimPlan.Upkeep upkeep, MoveFault fault) {
+        this(machines, replicas, reads, writes, upkeep, fault, NodeSetup.USUAL);
+    }
+
+    /** @param setup for example {@code NodeSetup.USUAL.periodic(1_000)} */
+    MoveScript(int machines, int replicas, int reads, int writes, NodeSetup setup) {
+        this(machines, replicas, reads, writes, SimPlan.Upkeep.USUAL, MoveFault.NONE, setup);
+    }
+
+    MoveScript(
+            int machines, int replicas, int reads, int writes, SimPlan.Upkeep upkeep, MoveFault fault, NodeSetup setup) {
         SimPlan plan = new SimPlan(
                 1, machines, 1, Policy.LAST_WRITER_WINS, EnumSet.of(Fault.KILL), 1, 0, 0, 0, 1, 1, 1, 1, false, upkeep);
-        cluster = new SimCluster(plan, fault.rules(), false);
+        cluster = new SimCluster(plan, fault.rules(), setup, false);
         cluster.machines.forEach(machine -> machine.copies = true);
         operator = new MovingOperator(cluster, fault, false);
         operator.want(machines, replicas, reads, writes);
@@ -285,8 +296,8 @@ final class MoveScript {
     }
 
     private static boolean leads(SimMachine machine, int partition) {
-        return Objects.requireNonNull(machine.core()).groups().led().stream()
-                .anyMatch(group -> group.partition() == partition);
+        NodeCore core = machine.core();
+        return core != null && core.groups().led().stream().anyMatch(group -> group.partition() == partition);
     }
 
     Key keyOf(int partition) {
@@ -312,6 +323,21 @@ final class MoveScript {
 
     Outcome put(SimMachine machine, Key key, String value, ConsistencyLevel level) {
         return outcome(machine, putOf(machine, key, value, level, 2_000));
+    }
+
+    /** A compare-and-set. @param version the expected version; 0 if the key must have no value */
+    Outcome putIfVersion(SimMachine machine, Key key, String value, long version) {
+        RequestContext request =
+                request(machine, ConsistencyLevel.STRONG).under(new RequestContext.Condition.IfVersion(version));
+        return outcome(machine, new Command.Put(key, value.getBytes(StandardCharsets.UTF_8), new byte[0], 0, request));
+    }
+
+    Outcome delete(SimMachine machine, Key key, ConsistencyLevel level) {
+        return outcome(machine, new Command.Delete(key, new byte[0], request(machine, level)));
+    }
+
+    private static RequestContext request(SimMachine machine, ConsistencyLevel level) {
+        return RequestContexts.of(level, machine.clock.nanos() + 2_000 * MILLIS);
     }
 
     private static Command putOf(SimMachine machine, Key key, String value, ConsistencyLevel level, int budgetMillis) {
@@ -343,7 +369,8 @@ final class MoveScript {
                 machine, new Command.Get(key, RequestContexts.of(level, machine.clock.nanos() + 1_000 * MILLIS)));
     }
 
-    private Outcome outcome(SimMachine machine, Command command) {
+    /** Submits the command and waits for its outcome. */
+    Outcome outcome(SimMachine machine, Command command) {
         Outcome[] heard = new Outcome[1];
         machine.submit(command, outcome -> heard[0] = outcome);
         await("an answer", () -> heard[0] != null);

@@ -7,8 +7,10 @@ import io.kvcluster.proto.admin.DrainStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
+import io.kvcluster.ring.change.ForcedRecovery;
 import io.kvcluster.ring.change.GroupReport;
 import io.kvcluster.ring.change.Leavers;
 import io.kvcluster.ring.change.Pace;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -93,6 +96,51 @@ final class MovingOperator {
         read = reads;
         write = writes;
         settled = false;
+    }
+
+    /** For scripts: single-leader mode with this write quorum. */
+    void wantSingleLeader(int writes) {
+        singleLeader = true;
+        write = writes;
+        settled = false;
+    }
+
+    /** For scripts: leaderless mode. The quorums stay as they are. */
+    void wantLeaderless() {
+        singleLeader = false;
+        settled = false;
+    }
+
+    /**
+     * Installs the ring of a forced recovery, as the operator does when an administrator confirms one.
+     *
+     * @param lost machines whose members are excluded: each member with the machine's name, except a store that has replaced an
+     *     earlier one on that machine
+     */
+    void forceRecovery(Set<SimMachine> lost) {
+        Ring before = Objects.requireNonNull(ring);
+        Set<String> stores = new TreeSet<>();
+        for (SimMachine machine : lost) {
+            List<Member> named = before.members().stream()
+                    .filter(member -> member.getName().equals(machine.name))
+                    .toList();
+            named.stream()
+                    .filter(member -> named.size() == 1 || member.getState() == MemberState.REPLACED)
+                    .forEach(member -> stores.add(member.getStoreId()));
+        }
+        forceRecoveryWithout(stores);
+    }
+
+    /** As {@link #forceRecovery}, by store ID. */
+    void forceRecoveryWithout(Set<String> stores) {
+        switch (ForcedRecovery.apply(Objects.requireNonNull(ring), stores)) {
+            case RingCheck.Valid(Ring made) -> {
+                cluster.trace.say("operator", () -> "epoch " + made.epoch() + ": forces a recovery without " + stores);
+                ring = made;
+                settled = false;
+            }
+            case RingCheck.Invalid invalid -> cluster.bug("a forced recovery made no ring: " + invalid.message());
+        }
     }
 
     /** For scripts: no new rings until it goes on. */

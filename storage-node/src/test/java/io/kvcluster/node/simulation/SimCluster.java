@@ -2,7 +2,6 @@ package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeCore;
 import io.kvcluster.node.NodeRules;
-import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.OperationSettings;
 import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.peer.PeerConfig;
@@ -14,7 +13,6 @@ import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.storage.IndexFactory;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.hints.HintBounds;
-import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
@@ -42,6 +40,7 @@ final class SimCluster {
 
     final SimPlan plan;
     final NodeRules rules;
+    final NodeSetup setup;
     final SimWorld world;
     final RandomGenerator random;
     final SimNetwork<PeerFrame> network;
@@ -57,6 +56,11 @@ final class SimCluster {
     private Optional<String> broken = Optional.empty();
 
     SimCluster(SimPlan plan, NodeRules rules, boolean traced) {
+        this(plan, rules, NodeSetup.USUAL, traced);
+    }
+
+    SimCluster(SimPlan plan, NodeRules rules, NodeSetup setup, boolean traced) {
+        this.setup = setup;
         this.plan = plan;
         this.rules = rules;
         this.world = new SimWorld(plan.seed());
@@ -99,7 +103,7 @@ final class SimCluster {
                 plan.loops(),
                 new StoreConfig(
                         PARTITIONS,
-                        new Durability.Fsync(),
+                        setup.durability(),
                         SEGMENT_BYTES,
                         16 << 10,
                         1_024,
@@ -113,11 +117,11 @@ final class SimCluster {
                                 64 << 10,
                                 2 * plan.upkeep().hints(),
                                 128 << 10),
-                        StoreConfig.of(PARTITIONS, new Durability.Fsync(), 0).compaction()),
+                        StoreConfig.of(PARTITIONS, setup.durability(), 0).compaction()),
                 peerConfig(),
                 OperationSettings.DEFAULT,
                 repairConfig(),
-                GroupSettings.DEFAULT.keeping(200, 1_000, 30_000));
+                setup.groups());
     }
 
     private RepairConfig repairConfig() {

@@ -91,7 +91,8 @@ final class SimOperator {
                         .setConsistency("eventual")
                         .setConflictResolution(cluster.plan.policy().inFirstRing())
                         .setResolver(cluster.plan.policy() == Policy.CUSTOM ? UnionResolver.NAME : "")
-                        .setDurability("Fsync")
+                        .setDurability(cluster.setup.fsyncIntervalMillis() == 0 ? "Fsync" : "Periodic")
+                        .setFsyncIntervalMillis(cluster.setup.fsyncIntervalMillis())
                         .build()));
         return switch (made) {
             case RingChange.Made(Ring first, int sets) -> first;
