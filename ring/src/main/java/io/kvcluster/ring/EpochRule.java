@@ -89,6 +89,21 @@ public final class EpochRule {
                         + " to " + candidate.changedEpoch(p));
             }
         }
-        return Optional.empty();
+        return recoveryIncompatibility(current, candidate);
+    }
+
+    private static Optional<String> recoveryIncompatibility(Ring current, Ring candidate) {
+        if (candidate.table().getRecovery().equals(current.table().getRecovery())) {
+            return Optional.empty();
+        }
+        if (candidate.recoveryEpoch() <= current.epoch()) {
+            return Optional.of("the record of forced recoveries changed (recovery.epoch " + current.recoveryEpoch()
+                    + " to " + candidate.recoveryEpoch() + "), but only a recovery after epoch " + current.epoch()
+                    + " may change it");
+        }
+        return current.table().getRecovery().getExcludedStoresList().stream()
+                .filter(store -> !candidate.isExcluded(store))
+                .findFirst()
+                .map(store -> "store " + store + " is no longer excluded, but an exclusion is permanent");
     }
 }

@@ -9,6 +9,7 @@ import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.proto.ring.Move;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.proto.ring.Partition;
+import io.kvcluster.proto.ring.Recovery;
 import io.kvcluster.proto.ring.ReplicationDelay;
 import io.kvcluster.proto.ring.RingTable;
 import java.util.ArrayList;
@@ -56,6 +57,9 @@ final class RingRules {
         rules.checkDefaults();
         rules.checkMembers();
         rules.checkPartitions();
+        if (table.hasRecovery()) {
+            rules.checkRecovery();
+        }
         if (rules.problems.isEmpty()) {
             rules.checkCanonicalForm();
         }
@@ -334,6 +338,41 @@ final class RingRules {
                 field,
                 Integer.toUnsignedString(quorum),
                 "must be in 1.." + factor + ", the number of replicas");
+    }
+
+    private void checkRecovery() {
+        Recovery recovery = table.getRecovery();
+        refuseUnknownFields("recovery", recovery);
+        require(
+                recovery.getEpoch() >= 2 && recovery.getEpoch() <= table.getEpoch(),
+                "recovery.epoch",
+                Long.toUnsignedString(recovery.getEpoch()),
+                "must be in 2..epoch (" + Long.toUnsignedString(table.getEpoch()) + ")");
+        String previous = "";
+        for (int i = 0; i < recovery.getExcludedStoresCount() && !full(); i++) {
+            String store = recovery.getExcludedStores(i);
+            String field = "recovery.excludedStores[" + i + "]";
+            require(STORE_ID.matcher(store).matches(), field, store, "must be 16 lower-case hex digits");
+            require(store.compareTo(previous) > 0, field, store, "must be greater than the one before it");
+            previous = store;
+        }
+        Set<String> excluded = new HashSet<>(recovery.getExcludedStoresList());
+        for (int i = 0; i < table.getMembersCount() && !full(); i++) {
+            Member member = table.getMembers(i);
+            require(
+                    member.getDiskGone() || !excluded.contains(member.getStoreId()),
+                    "members[" + i + "].diskGone",
+                    false,
+                    "must be true, because a forced recovery excluded store " + member.getStoreId());
+        }
+        for (int p = 0; p < table.getPartitionsCount() && !full(); p++) {
+            long changed = table.getPartitions(p).getChangedEpoch();
+            require(
+                    changed >= recovery.getEpoch(),
+                    "partitions[" + p + "].changedEpoch",
+                    Long.toUnsignedString(changed),
+                    "must be at least recovery.epoch (" + Long.toUnsignedString(recovery.getEpoch()) + ")");
+        }
     }
 
     /** Only for a table whose fields are right: the canonical form of anything else says nothing. */

@@ -13,13 +13,18 @@ import java.util.Optional;
 final class Brakes {
     private Brakes() {}
 
-    /** Why the member is not given up now; empty when it may be. */
-    static Optional<String> obstacle(Draft draft, Reports reports, Member member) {
+    /**
+     * Why the member is not given up now; empty when it may be.
+     *
+     * @param diskGone the member's disk is known to be gone. It then does not count towards the majority. Other lost disks count until they
+     *     have passed these checks themselves, so the loss of two members out of three stays held.
+     */
+    static Optional<String> obstacle(Draft draft, Reports reports, Member member, boolean diskGone) {
         Ring ring = draft.ring();
         List<Member> members = draft.members();
         long left = members.stream().filter(each -> !each.getDiskGone()).count();
         long live = members.stream().filter(reports::live).count();
-        if (2 * live <= left) {
+        if (2 * live <= (diskGone ? left - 1 : left)) {
             return Optional.of("is not given up: only " + live + " of " + left + " members are heard");
         }
         Optional<Member> other = members.stream()

@@ -25,6 +25,17 @@ final class GroupRule {
                 : whoMayTakeWrites(ring, partition, reports);
     }
 
+    /**
+     * For a move that turns back. Normally the old replicas hold every committed entry. After a forced recovery an entry may survive only
+     * on a new replica, so both sets must commit an entry together before the new one is released.
+     */
+    static Optional<String> missingAfterRecovery(Ring ring, int partition, Reports reports) {
+        List<Member> holders = ring.holders(partition);
+        return ring.copyEpoch(partition) < ring.recoveryEpoch()
+                ? missing("surviving", ring, partition, holders, holders.size(), reports)
+                : Optional.empty();
+    }
+
     /** Quorums write again after this move, but not to the keys that the group owns. */
     private static boolean takesQuorumsAgain(Ring ring, int partition) {
         return ring.hasSingleLeader(partition) && !ring.targetHasSingleLeader(partition);

@@ -85,12 +85,12 @@ final class MemberEdits {
     }
 
     private void replace(Member member) {
-        Optional<String> brake = Brakes.obstacle(draft, reports, member);
+        boolean gone = wanted.replace().getOrDefault(member.getStoreId(), false);
+        Optional<String> brake = Brakes.obstacle(draft, reports, member, gone);
         if (brake.isPresent()) {
             draft.wait(new MemberWait(member.getName(), brake.get()));
             return;
         }
-        boolean gone = wanted.replace().getOrDefault(member.getStoreId(), false);
         draft.change(
                 member.toBuilder()
                         .setState(MemberState.REPLACED)
@@ -100,6 +100,11 @@ final class MemberEdits {
     }
 
     private void join(RingChange.NewMember pod) {
+        if (ring.isExcluded(pod.storeId())) {
+            draft.wait(new MemberWait(
+                    pod.name(), "cannot join: a forced recovery excluded its store " + pod.storeId()));
+            return;
+        }
         if (ring.member(pod.storeId()).isPresent()) {
             return;
         }

@@ -2,6 +2,7 @@ package io.kvcluster.ring.change;
 
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
+import io.kvcluster.proto.ring.Move;
 import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
@@ -82,19 +83,30 @@ final class MoveStarts {
     private void begin(int partition) {
         Partition now = draft.partition(partition);
         List<Integer> to = target.replicas(partition);
-        Optional<String> obstacle = obstacle(partition, now.getReplicasList(), to);
+        boolean orphaned = members(now.getReplicasList()).stream().allMatch(Member::getDiskGone);
+        Move.Builder move = target.move(partition);
+        Optional<String> obstacle = absentReceiver(now.getReplicasList(), to)
+                .or(() -> QuorumChange.obstacle(now, members(now.getReplicasList()), move.build(), members(to), reports))
+                .or(() -> orphaned ? Optional.empty() : copyObstacle(partition, now.getReplicasList(), to));
         if (obstacle.isPresent()) {
             draft.wait(new RingMachine.PartitionWait(partition, obstacle.get()));
+            return;
+        }
+        if (orphaned) {
+            draft.become(
+                    partition,
+                    MoveStep.arrived(now.toBuilder().setMove(move).build()),
+                    "partition " + partition + " has no surviving replica and restarts empty on " + names(to));
             return;
         }
         count(now.getReplicasList(), to);
         draft.become(
                 partition,
-                MoveStep.begin(now, target.move(partition), draft.epoch()),
+                MoveStep.begin(now, move, draft.epoch()),
                 "partition " + partition + " begins to move from " + names(now.getReplicasList()) + " to " + names(to));
     }
 
-    private Optional<String> obstacle(int partition, List<Integer> from, List<Integer> to) {
+    private Optional<String> absentReceiver(List<Integer> from, List<Integer> to) {
         for (int joining : less(to, from)) {
             Member member = draft.member(joining);
             if (ring.member(member.getStoreId()).isEmpty()) {
@@ -104,8 +116,14 @@ final class MoveStarts {
             if (!reports.live(member)) {
                 return Optional.of(member.getName() + ", which is to get it, is not up");
             }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> copyObstacle(int partition, List<Integer> from, List<Integer> to) {
+        for (int joining : less(to, from)) {
             if (in.getOrDefault(joining, 0) >= pace.in()) {
-                return Optional.of(member.getName() + " gets " + pace.in() + " partitions already");
+                return Optional.of(draft.member(joining).getName() + " gets " + pace.in() + " partitions already");
             }
         }
         for (int leaving : less(from, to)) {
@@ -121,13 +139,19 @@ final class MoveStarts {
         long survivors = from.stream()
                 .filter(index -> !draft.member(index).getDiskGone())
                 .count();
-        long sound = from.stream()
-                .filter(index -> reports.sound(draft.member(index)))
+        // A suspect partition elsewhere on a survivor must not delay a rebuild. The copy proof still waits for this partition's repair.
+        boolean rebuild = members(from).stream().anyMatch(member -> ring.isExcluded(member.getStoreId()));
+        long sound = members(from).stream()
+                .filter(member -> rebuild ? reports.live(member) : reports.sound(member))
                 .count();
         long needed = Math.min(ring.needs(partition).copy(), survivors);
         return sound >= needed
                 ? Optional.empty()
                 : Optional.of(sound + " of its replicas are up and sound, " + needed + " are needed to copy from");
+    }
+
+    private List<Member> members(List<Integer> indexes) {
+        return indexes.stream().map(draft::member).toList();
     }
 
     private List<String> names(List<Integer> indexes) {

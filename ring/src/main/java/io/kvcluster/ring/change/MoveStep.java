@@ -40,20 +40,34 @@ final class MoveStep {
             case COPY -> wanted ? afterCopy(ring, partition, now, reports) : cancelled(now);
             case READ_NEW ->
                 wanted
-                        ? GroupRule.missing(ring, partition, reports)
+                        ? unservable(ring, partition, reports)
+                                .or(() -> GroupRule.missing(ring, partition, reports))
                                 .<Next>map(Next.Stay::new)
                                 .orElseGet(() -> afterBarrier(ring, partition, arrived(now), "arrives", reports))
                         : new Next.Become(in(now, MovePhase.BACK), "turns back");
-            case BACK -> afterBarrier(ring, partition, stayed(now), "is back", reports);
+            case BACK ->
+                GroupRule.missingAfterRecovery(ring, partition, reports)
+                        .<Next>map(Next.Stay::new)
+                        .orElseGet(() -> afterBarrier(ring, partition, stayed(now), "is back", reports));
             case MOVE_PHASE_UNSPECIFIED, UNRECOGNIZED ->
                 throw new IllegalStateException("a ring with a phase that is none: " + now);
         };
     }
 
     private static Next afterCopy(Ring ring, int partition, Partition now, Reports reports) {
-        Optional<String> missing = CopyRule.missing(ring, partition, reports);
+        Optional<String> missing =
+                unservable(ring, partition, reports).or(() -> CopyRule.missing(ring, partition, reports));
         return missing.<Next>map(Next.Stay::new)
                 .orElseGet(() -> new Next.Become(in(now, MovePhase.READ_NEW), "is copied"));
+    }
+
+    private static Optional<String> unservable(Ring ring, int partition, Reports reports) {
+        return QuorumChange.obstacle(
+                ring.table().getPartitions(partition),
+                ring.replicas(partition),
+                ring.move(partition),
+                ring.target(partition),
+                reports);
     }
 
     private static Next cancelled(Partition now) {
@@ -71,11 +85,11 @@ final class MoveStep {
         return next.build();
     }
 
-    private static Partition stayed(Partition now) {
+    static Partition stayed(Partition now) {
         return now.toBuilder().clearMove().build();
     }
 
-    private static Partition arrived(Partition now) {
+    static Partition arrived(Partition now) {
         Move move = now.getMove();
         return now.toBuilder()
                 .clearMove()

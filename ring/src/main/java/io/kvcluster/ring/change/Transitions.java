@@ -1,5 +1,6 @@
 package io.kvcluster.ring.change;
 
+import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Move;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.proto.ring.Partition;
@@ -25,7 +26,10 @@ final class Transitions {
         for (int p = 0; p < before.partitions(); p++) {
             Partition then = before.table().getPartitions(p);
             Partition now = after.table().getPartitions(p);
-            if (!then.equals(now) && !legal(then, now, after.epoch())) {
+            boolean restartsEmpty = !then.hasMove()
+                    && !now.hasMove()
+                    && before.replicas(p).stream().allMatch(Member::getDiskGone);
+            if (!then.equals(now) && !restartsEmpty && !legal(then, now, after.epoch())) {
                 illegal.add("partition " + p + " from " + shown(then) + " to " + shown(now));
             }
         }

@@ -356,7 +356,15 @@ class RingMachineTest {
     @Test
     void nobodyIsGivenUpAgainstTheBrakes() {
         assertHeld(
-                Stores.of(4, 0, 3, 2, 2).down(2).down(3), Map.of(Stores.id(3), true), "only 2 of 4 members are heard");
+                Stores.of(4, 0, 3, 2, 2).down(2).down(3), Map.of(Stores.id(3), false), "only 2 of 4 members are heard");
+        assertHeld(
+                Stores.of(4, 0, 3, 2, 2).down(2).down(3),
+                Map.of(Stores.id(3), true),
+                "other replicas are up and sound, 2 are needed");
+        assertHeld(
+                Stores.of(3, 0, 3, 2, 2).down(1).down(2),
+                Map.of(Stores.id(1), true, Stores.id(2), true),
+                "only 1 of 3 members are heard");
         assertHeld(
                 Stores.of(5, 0, 3, 2, 2).down(3).down(2),
                 Map.of(Stores.id(3), true),
@@ -376,6 +384,21 @@ class RingMachineTest {
                 .satisfies(next -> assertThat(waits(next))
                         .anySatisfy(wait -> assertThat(wait.why())
                                 .contains("demo-2, of another fault domain, is being replaced; one at a time")));
+    }
+
+    @Test
+    void aClusterOfTwoReplacesOneLostVolumeButNotAnUnreachableMember() {
+        Stores stores = Stores.of(2, 0, 2, 1, 1);
+        Wanted led = Wanted.of(2, 1, 1).ledByOne(true);
+        stores.run(led);
+        stores.down(1);
+
+        assertThat(waits(stores.step(led.replacing(Map.of(Stores.id(1), false)))))
+                .extracting(RingMachine.Wait::why)
+                .containsExactly("is not given up: only 1 of 2 members are heard");
+        assertThat(stores.run(led.replacing(Map.of(Stores.id(1), true)).joining(List.of(Stores.pod(1, 9, 0)))))
+                .isEqualTo(new RingMachine.Settled());
+        assertThat(stores.ring.members()).extracting(Member::getStoreId).containsExactly(Stores.id(0), Stores.id(9));
     }
 
     @Test

@@ -20,6 +20,7 @@ final class Stores {
     private final Map<String, Long> epochs = new TreeMap<>();
     private final Set<String> down = new HashSet<>();
     private final Set<String> suspect = new HashSet<>();
+    private final Set<String> suspectElsewhere = new HashSet<>();
     private final Set<String> silentCopies = new HashSet<>();
     private final Set<String> behind = new HashSet<>();
     private final Map<String, Long> free = new TreeMap<>();
@@ -31,8 +32,12 @@ final class Stores {
 
     /** Members demo-0 … in zones z0 … one after the other, all partitions placed. */
     static Stores of(int members, int zones, int factor, int read, int write) {
+        return of(members, zones, Wanted.of(factor, read, write));
+    }
+
+    static Stores of(int members, int zones, Wanted wanted) {
         RingChange.Result made = RingChange.first(new RingChange.First(
-                "demo", Rings.CLUSTER_ID, pods(0, members, zones), factor, read, write, 16, Rings.defaults()));
+                "demo", Rings.CLUSTER_ID, pods(0, members, zones), wanted.replicationFactor(), wanted.read(), wanted.write(), 16, Rings.defaults(), wanted.singleLeader()));
         return new Stores(((RingChange.Made) made).ring());
     }
 
@@ -71,6 +76,17 @@ final class Stores {
     /** Its copy lacks entries of its groups. */
     Stores behind(int store) {
         behind.add(id(store));
+        return this;
+    }
+
+    Stores caughtUp(int store) {
+        behind.remove(id(store));
+        return this;
+    }
+
+    /** Suspect in a partition other than those being copied: it vouches for every copy. */
+    Stores suspectElsewhere(int store) {
+        suspectElsewhere.add(id(store));
         return this;
     }
 
@@ -120,7 +136,7 @@ final class Stores {
                 1,
                 live,
                 epochs.getOrDefault(storeId, 0L),
-                suspect.contains(storeId) ? 1 : 0,
+                suspect.contains(storeId) || suspectElsewhere.contains(storeId) ? 1 : 0,
                 free.getOrDefault(storeId, 1L << 40),
                 LOG_BYTES,
                 live && !silentCopies.contains(storeId) ? copies(storeId) : List.of(),

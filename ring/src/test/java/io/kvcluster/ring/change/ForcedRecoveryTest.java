@@ -1,0 +1,221 @@
+package io.kvcluster.ring.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.ring.MemberState;
+import io.kvcluster.proto.ring.MovePhase;
+import io.kvcluster.ring.EpochRule;
+import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingCheck;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+
+class ForcedRecoveryTest {
+    private static final Wanted THREE = Wanted.of(3, 2, 2);
+
+    @Test
+    void thePreviewSortsPartitionsByTheReplicasThatTheyLose() {
+        Ring ring = Stores.of(5, 0, THREE).ring;
+        Set<String> lost = Set.copyOf(stores(ring.replicas(0)));
+
+        ForcedRecovery.Preview preview = ForcedRecovery.preview(ring, lost, Map.of());
+
+        assertThat(stores(preview.excluded())).containsExactlyInAnyOrderElementsOf(lost);
+        assertThat(stores(preview.survivors())).hasSize(2).doesNotContainAnyElementsOf(lost);
+        assertThat(preview.withoutSurvivor()).contains(0).isEqualTo(partitionsThatLose(ring, lost, 3));
+        assertThat(preview.mayLoseWrites()).isNotEmpty().isEqualTo(partitionsThatLose(ring, lost, 2));
+    }
+
+    @Test
+    void thePreviewCountsDamagedReplicasAndTheWriteQuorum() {
+        Set<String> first = Set.of(Stores.id(0));
+        Ring majority = Stores.of(3, 0, THREE).ring;
+        Ring one = Stores.of(3, 0, Wanted.of(3, 1, 1).ledByOne(true)).ring;
+
+        assertThat(ForcedRecovery.preview(majority, first, Map.of()).mayLoseWrites())
+                .isEmpty();
+        assertThat(ForcedRecovery.preview(majority, first, Map.of(Stores.id(1), List.of(4)))
+                        .mayLoseWrites())
+                .containsExactly(4);
+        assertThat(ForcedRecovery.preview(one, first, Map.of()).mayLoseWrites()).hasSize(16);
+    }
+
+    @Test
+    void aStoreThatIsNoMemberCannotBeExcluded() {
+        assertThat(ForcedRecovery.apply(Stores.of(3, 0, THREE).ring, Set.of(Stores.id(9))))
+                .isEqualTo(new RingCheck.Invalid(
+                        List.of("lost store is " + Stores.id(9) + ", but must be a member of ring epoch 1")));
+    }
+
+    @Test
+    void anExcludedStoreNeverJoinsAgain() {
+        Stores stores = Stores.of(3, 0, THREE);
+        recover(stores, 1, 2);
+        stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0), Stores.pod(2, 12, 0))));
+
+        assertThat(stores.up(1).step(THREE.joining(List.of(Stores.pod(3, 1, 0)))))
+                .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.MemberWait(
+                        "demo-3", "cannot join: a forced recovery excluded its store " + Stores.id(1)))));
+    }
+
+    @Test
+    void withFewerPodsThanReplicasTheRebuildWaitsForAPodOrALowerReplicationFactor() {
+        Stores stores = Stores.of(3, 0, THREE);
+        recover(stores, 1, 2);
+
+        assertThat(stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0)))))
+                .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.PlacementWait(
+                        "there are 2 members that may hold partitions, but 3 copies need 3..256"))));
+        assertThat(stores.run(Wanted.of(2, 1, 2))).isEqualTo(new RingMachine.Settled());
+        assertThat(stores(stores.ring.members())).containsExactly(Stores.id(0), Stores.id(11));
+    }
+
+    @Test
+    void aMoveThatTurnsBackWaitsUntilTheNewReplicaHasSharedItsRaftEntries() {
+        Stores stores = Stores.of(3, 0, THREE);
+        Wanted four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+        IntStream.range(0, 3).forEach(_ -> stores.step(four));
+        int partition = stores.ring.moving().stream()
+                .filter(p -> !stores.ring.isTarget(p, Stores.id(0)))
+                .findFirst()
+                .orElseThrow();
+        recover(stores, 1, 2);
+
+        stores.behind(3).run(THREE);
+        assertThat(stores.ring.move(partition).getPhase()).isEqualTo(MovePhase.BACK);
+        stores.caughtUp(3).run(THREE);
+        assertThat(stores.ring.moves(partition)).isFalse();
+    }
+
+    /** Any replication factor, quorums and mode; losses during any phase of a move; further recoveries during the rebuild. */
+    @Property(tries = 300)
+    void theRebuildFinishesAndNoPartitionIsTakenFromItsSurvivors(@ForAll long seed) {
+        Random random = new Random(seed);
+        int zones = random.nextInt(4);
+        Wanted first = anySpec(random, 7);
+        int size = first.replicationFactor() + random.nextInt(3);
+        Stores stores = Stores.of(size, zones, first);
+        List<RingChange.NewMember> pods = new ArrayList<>(Stores.pods(0, size + random.nextInt(4), zones));
+        Wanted spec = random.nextBoolean() ? first : anySpec(random, Math.min(7, pods.size()));
+        int nextStore = pods.size();
+        for (int recoveries = 1 + random.nextInt(3); recoveries > 0; recoveries--) {
+            for (int steps = random.nextInt(6); steps > 0; steps--) {
+                step(stores, spec.joining(pods));
+            }
+            double share = random.nextDouble() * 1.2;
+            List<Integer> lost = new ArrayList<>();
+            for (int i = 0; i < pods.size(); i++) {
+                int store = Integer.parseInt(pods.get(i).storeId(), 16) - 77;
+                if (stores.ring.member(Stores.id(store)).isPresent() && random.nextDouble() < share) {
+                    lost.add(store);
+                    pods.set(i, Stores.pod(i, nextStore++, zones));
+                }
+            }
+            recover(stores, lost.stream().mapToInt(Integer::intValue).toArray());
+        }
+
+        for (int i = 0; step(stores, spec.joining(pods)) instanceof RingMachine.Changed; i++) {
+            assertThat(i).as("epochs of the rebuild").isLessThan(200);
+        }
+
+        assertThat(stores.step(spec.joining(pods))).isEqualTo(new RingMachine.Settled());
+        assertThat(stores(stores.ring.members()))
+                .containsExactlyInAnyOrderElementsOf(
+                        pods.stream().map(RingChange.NewMember::storeId).toList());
+        assertThat(stores.ring.members()).allMatch(member -> member.getState() == MemberState.NORMAL);
+        for (int p = 0; p < stores.ring.partitions(); p++) {
+            assertThat(stores.ring.replicas(p)).hasSize(spec.replicationFactor());
+            assertThat(stores.ring.write(p)).isEqualTo(spec.write());
+            assertThat(stores.ring.hasSingleLeader(p)).isEqualTo(spec.singleLeader());
+        }
+    }
+
+    @Test
+    void aSuspectPartitionOnTheSurvivorDoesNotDelayTheOthers() {
+        Stores stores = Stores.of(3, 0, THREE).suspectElsewhere(0);
+        recover(stores, 1, 2);
+
+        assertThat(stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0), Stores.pod(2, 12, 0)))))
+                .isEqualTo(new RingMachine.Settled());
+    }
+
+    @Test
+    void aSuspectSurvivorIsNotCopiedFromUntilItIsRepaired() {
+        Stores stores = Stores.of(3, 0, THREE).suspect(0);
+        recover(stores, 1, 2);
+
+        stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0), Stores.pod(2, 12, 0))));
+
+        assertThat(stores.ring.moving())
+                .isNotEmpty()
+                .allMatch(p -> stores.ring.move(p).getPhase() == MovePhase.COPY);
+    }
+
+    private static Wanted anySpec(Random random, int maxFactor) {
+        int factor = 1 + random.nextInt(maxFactor);
+        return Wanted.of(factor, 1 + random.nextInt(factor), 1 + random.nextInt(factor))
+                .ledByOne(random.nextBoolean());
+    }
+
+    private static RingMachine.Next step(Stores stores, Wanted wanted) {
+        Ring before = stores.ring;
+        RingMachine.Next next = stores.step(wanted);
+        if (next instanceof RingMachine.Changed) {
+            assertFollows(before, stores.ring, Set.of());
+        }
+        return next;
+    }
+
+    private static void recover(Stores stores, int... lost) {
+        Arrays.stream(lost).forEach(stores::down);
+        Set<String> ids = Arrays.stream(lost).mapToObj(Stores::id).collect(Collectors.toSet());
+        Ring before = stores.ring;
+        RingCheck made = ForcedRecovery.apply(before, ids);
+        assertThat(made).isInstanceOf(RingCheck.Valid.class);
+        stores.ring = ((RingCheck.Valid) made).ring();
+        assertFollows(before, stores.ring, ids);
+        assertThat(IntStream.range(0, before.partitions())
+                        .filter(p -> stores.ring.holders(p).stream().allMatch(Member::getDiskGone))
+                        .boxed()
+                        .toList())
+                .isEqualTo(ForcedRecovery.preview(before, ids, Map.of()).withoutSurvivor());
+    }
+
+    /** A partition with a surviving holder keeps one, and never moves from a set of replicas that are all gone. */
+    private static void assertFollows(Ring before, Ring after, Set<String> lost) {
+        assertThat(EpochRule.judge(before, after)).isEqualTo(new EpochRule.Accept());
+        for (int p = 0; p < after.partitions(); p++) {
+            List<String> survivors = before.holders(p).stream()
+                    .filter(member -> !member.getDiskGone() && !lost.contains(member.getStoreId()))
+                    .map(Member::getStoreId)
+                    .toList();
+            if (!survivors.isEmpty()) {
+                assertThat(stores(after.replicas(p))).containsAnyElementsOf(survivors);
+            } else {
+                assertThat(after.moves(p)).isFalse();
+            }
+        }
+    }
+
+    private static List<Integer> partitionsThatLose(Ring ring, Set<String> lost, int replicas) {
+        return IntStream.range(0, ring.partitions())
+                .filter(p ->
+                        stores(ring.replicas(p)).stream().filter(lost::contains).count() == replicas)
+                .boxed()
+                .toList();
+    }
+
+    private static List<String> stores(List<Member> members) {
+        return members.stream().map(Member::getStoreId).toList();
+    }
+}
