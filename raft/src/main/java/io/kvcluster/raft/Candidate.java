@@ -1,7 +1,7 @@
 package io.kvcluster.raft;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +16,7 @@ final class Candidate implements Role {
     private final long ownVote;
 
     private int patience;
-    private final Set<String> votes = new HashSet<>();
-    private final Set<String> votesOfWhole = new HashSet<>();
+    private final Map<String, Evidence> votes = new HashMap<>();
     private int waited;
 
     private Candidate(Group group, boolean asks) {
@@ -30,7 +29,7 @@ final class Candidate implements Role {
     static Role asks(Group group) {
         Candidate candidate = new Candidate(group, true);
         candidate.askAll(new Message.PreVote(group.term().next(), group.log.last()));
-        return candidate.counted(group.self, true);
+        return candidate.countOwnVote();
     }
 
     static Role stands(Group group) {
@@ -53,12 +52,15 @@ final class Candidate implements Role {
         }
     }
 
-    private Role counted(String voter, boolean whole) {
-        votes.add(voter);
-        if (whole || !group.keeps(Rule.VOTES_OF_REPLICAS_THAT_LOST_RECORDS_PROVE_NOTHING)) {
-            votesOfWhole.add(voter);
-        }
-        if (!group.elects(votes::contains, votesOfWhole::contains)) {
+    private Role countOwnVote() {
+        return counted(group.self, group.isLossAccepted() ? Evidence.LOSS_ACCEPTED : Evidence.COMPLETE);
+    }
+
+    private Role counted(String voter, Evidence evidence) {
+        votes.put(
+                voter,
+                group.keeps(Rule.VOTES_OF_REPLICAS_THAT_LOST_RECORDS_PROVE_NOTHING) ? evidence : Evidence.COMPLETE);
+        if (!group.elects(votes)) {
             return this;
         }
         return asks ? stands(group) : new Leading(group);
@@ -66,7 +68,7 @@ final class Candidate implements Role {
 
     @Override
     public Role persisted() {
-        return !asks && !votes.contains(group.self) && group.disk.isDone(ownVote) ? counted(group.self, true) : this;
+        return !asks && !votes.containsKey(group.self) && group.disk.isDone(ownVote) ? countOwnVote() : this;
     }
 
     @Override
@@ -91,15 +93,15 @@ final class Candidate implements Role {
     @Override
     public Role received(String from, Message message) {
         return switch (message) {
-            case Message.PreVoteAnswer answer -> asks && answer.granted() ? counted(from, answer.whole()) : this;
+            case Message.PreVoteAnswer answer -> asks && answer.granted() ? counted(from, answer.evidence()) : this;
             case Message.VoteAnswer answer -> {
                 if (!asks && !answer.granted()) {
                     standAgainSoon();
                 }
-                yield !asks && answer.granted() ? counted(from, answer.whole()) : this;
+                yield !asks && answer.granted() ? counted(from, answer.evidence()) : this;
             }
             case Message.Vote vote -> {
-                Follower.answerVote(group, from, group.votesFor(from, vote.last()));
+                Follower.answerVote(group, from, vote, group.votesFor(from, vote.last()));
                 yield this;
             }
             case Message.Append _, Message.Confirm _, Message.Copy _ -> {

@@ -21,6 +21,7 @@ public sealed interface Effect {
             Term term,
             @Nullable String vote,
             Message.Replica replica,
+            VoterHistory history,
             Place start,
             long cutFrom,
             long first,
@@ -35,6 +36,7 @@ public sealed interface Effect {
             return term.equals(other.term)
                     && Objects.equals(vote, other.vote)
                     && replica.equals(other.replica)
+                    && history.equals(other.history)
                     && start.equals(other.start);
         }
     }

@@ -1,6 +1,7 @@
 package io.kvcluster.raft;
 
 import java.util.List;
+import java.util.Set;
 
 /** What happened, for {@link Raft#step}. */
 public sealed interface Event {
@@ -46,6 +47,13 @@ public sealed interface Event {
         /** Members that were not heard lately. */
         THE_SILENT,
         ANYBODY
+    }
+
+    /** The members, this one included, whose disks are full. They lead only while no other member can accept writes. */
+    record DisksFull(Set<String> members) implements Event {
+        public DisksFull {
+            members = Set.copyOf(members);
+        }
     }
 
     /** A ring that changes the group. */

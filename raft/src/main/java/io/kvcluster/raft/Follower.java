@@ -93,7 +93,7 @@ final class Follower implements Role {
 
     private Role vote(String from, Message.Vote vote) {
         boolean granted = leader == null && group.votesFor(from, vote.last());
-        answerVote(group, from, granted);
+        answerVote(group, from, vote, granted);
         if (granted) {
             quiet = 0;
             voted = true;
@@ -101,9 +101,8 @@ final class Follower implements Role {
         return this;
     }
 
-    static void answerVote(Group group, String candidate, boolean granted) {
-        Message answer =
-                new Message.VoteAnswer(group.term(), granted, group.replica().whole());
+    static void answerVote(Group group, String candidate, Message.Vote vote, boolean granted) {
+        Message answer = new Message.VoteAnswer(group.term(), granted, group.evidenceFor(vote.last()));
         if (group.keeps(Rule.VOTE_WHEN_DURABLE)) {
             group.sendWhenStateIsDurable(candidate, answer);
         } else {

@@ -2,6 +2,7 @@ package io.kvcluster.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -18,9 +19,11 @@ final class Group {
 
     Members members;
     long now;
+    Set<String> fullDisks = Set.of();
     private Term term;
     private @Nullable String vote;
     private Message.Replica replica;
+    private VoterHistory history;
     private long commit;
     private long applied;
 
@@ -42,6 +45,7 @@ final class Group {
         this.term = stored.term();
         this.vote = stored.vote();
         this.replica = stored.replica();
+        this.history = stored.history();
         this.log = new Log(stored.start(), stored.entries());
         this.commit = Math.max(stored.applied(), stored.start().index());
         this.applied = commit;
@@ -66,6 +70,9 @@ final class Group {
 
     void voteFor(String candidate) {
         vote = candidate;
+        if (!candidate.equals(self)) {
+            history = history.votedForOther(term);
+        }
         stateChanges();
     }
 
@@ -86,14 +93,32 @@ final class Group {
         return true;
     }
 
-    /** Whether a log that ends there may lead, as far as this replica can judge: one that lost records leaves that to the others. */
+    /**
+     * Whether a log that ends there may lead, as far as this replica can judge. An incomplete replica usually cannot stand, so it must not
+     * block the others with entries that may be uncommitted.
+     */
     boolean mayVoteFor(Place last) {
-        boolean complete = last.isUpToDateWith(log.last()) || !replica.whole();
-        return members.isVoter(self) && (complete || !keeps(Rule.VOTE_FOR_COMPLETE_LOGS));
+        boolean upToDate = last.isUpToDateWith(replica.whole() || isLossAccepted() ? log.last() : log.start());
+        return members.isVoter(self) && (upToDate || !keeps(Rule.VOTE_FOR_COMPLETE_LOGS));
+    }
+
+    /** What this replica's vote proves about a candidate whose log ends there. */
+    Evidence evidenceFor(Place last) {
+        Place held = history.heldUpTo();
+        if (replica.whole() || (held != null && last.isUpToDateWith(held) && last.isUpToDateWith(log.last()))) {
+            return Evidence.COMPLETE;
+        }
+        return isLossAccepted() ? Evidence.LOSS_ACCEPTED : Evidence.NONE;
+    }
+
+    /** This replica is incomplete, and a forced recovery came after its loss. */
+    boolean isLossAccepted() {
+        return !replica.whole() && history.lossEpoch() < members.recoveryEpoch();
     }
 
     boolean mayStand() {
-        return members.isVoter(self) && (replica.whole() || !keeps(Rule.A_REPLICA_THAT_LOST_RECORDS_DOES_NOT_STAND));
+        return members.isVoter(self)
+                && (replica.whole() || isLossAccepted() || !keeps(Rule.A_REPLICA_THAT_LOST_RECORDS_DOES_NOT_STAND));
     }
 
     Message.Replica replica() {
@@ -102,6 +127,7 @@ final class Group {
 
     void isWholeAgain() {
         replica = new Message.Replica(replica.life(), true);
+        history = history.restored();
         changed = true;
     }
 
@@ -139,9 +165,29 @@ final class Group {
         return decide(set -> set.commits(holds));
     }
 
-    /** @param whole voters among them that lost no records */
-    boolean elects(Predicate<String> votes, Predicate<String> whole) {
-        return decide(set -> set.elects(votes) && set.meetsEachCommit(whole));
+    /**
+     * Whether these votes elect this replica: there are enough of them, and either no acknowledged write can be missing from its log or a
+     * forced recovery accepted the loss.
+     */
+    boolean elects(Map<String, Evidence> votes) {
+        if (!decide(set -> set.elects(votes::containsKey))) {
+            return false;
+        }
+        return decide(set -> set.meetsEachCommit(voter -> votes.get(voter) == Evidence.COMPLETE))
+                || wasLastLeader()
+                || decide(set -> set.isUnanimous(voter -> votes.getOrDefault(voter, Evidence.NONE) != Evidence.NONE));
+    }
+
+    /**
+     * A leader acknowledges only entries that are on its own disk. If every election needs this replica's vote, and it has voted for no other
+     * member since the term of its last entry, then it was the last leader and holds every acknowledged write.
+     */
+    private boolean wasLastLeader() {
+        Term last = log.last().term();
+        return replica.whole()
+                && last.ring() == members.epoch()
+                && last.isAfter(history.lastVoteForOther())
+                && confirms(self::equals);
     }
 
     boolean confirms(Predicate<String> answered) {
@@ -244,7 +290,7 @@ final class Group {
             long last = log.lastIndex();
             long number = disk.begin(last, now);
             effects.addFirst(new Effect.Persist(
-                    number, term, vote, replica, log.start(), cutFrom, last - added.size() + 1, added));
+                    number, term, vote, replica, history, log.start(), cutFrom, last - added.size() + 1, added));
             changed = false;
             cutFrom = 0;
             added.clear();

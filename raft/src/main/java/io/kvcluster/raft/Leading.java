@@ -7,10 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Orders entries, brings them to all members, and commits what enough of them hold. */
 final class Leading implements Role {
+    /** A leader steps down when a disk write takes this many election timeouts. */
+    private static final int DISK_TIMEOUTS = 4;
+
     private final Group group;
     private final Map<String, Progress> others = new LinkedHashMap<>();
     /** The entry that begins the term. */
@@ -42,6 +46,9 @@ final class Leading implements Role {
             }
         }
         this.asked = fewest();
+        if (group.isLossAccepted()) {
+            group.isWholeAgain(); // its log is the group's history from now on
+        }
         group.append(new Entry(group.term(), 0));
     }
 
@@ -98,7 +105,7 @@ final class Leading implements Role {
         asked = others.keySet();
     }
 
-    private boolean mayRead() {
+    boolean mayRead() {
         return group.commit() >= first || !group.keeps(Rule.READ_AFTER_THE_FIRST_ENTRY);
     }
 
@@ -118,7 +125,7 @@ final class Leading implements Role {
         int patience = group.config.election();
         boolean heard = group.confirms(
                 member -> member.equals(group.self) || progress(member).wasHeardWithin(patience, group.now));
-        if (!heard || group.disk.hangs(group.now, patience)) {
+        if (!heard || (group.disk.hangs(group.now, DISK_TIMEOUTS * patience) && isReplaceable())) {
             return new Follower(group, null);
         }
         others.values().forEach(progress -> progress.retry(patience, group.now));
@@ -137,25 +144,40 @@ final class Leading implements Role {
         return this;
     }
 
+    /** Stepping down helps only if the other members can elect a leader and commit without this one. */
+    private boolean isReplaceable() {
+        Predicate<String> other = member ->
+                !member.equals(group.self) && progress(member).wasHeardWithin(group.config.election(), group.now);
+        return group.members.canElect(other) && group.members.canCommit(other);
+    }
+
+    /** A follower that declined entries for lack of space may accept them now. */
+    void resendUnanswered() {
+        others.values().forEach(Progress::linkLost);
+    }
+
     /**
-     * While members change, who will be none any more hands over in time: what it had proposed would end without an answer. And the first in the
-     * ring's list gets its place back some time after it returned: clients ask it first, and each node leads its share. It need not wait when it
-     * only came late to the first election under a ring, as members that start together do.
+     * Transfers leadership in three cases: this replica is leaving the group; its disk is full and the others can accept writes; or the
+     * partition's first replica has been back for a while, so that clients find the leader at once and each node leads its share. The
+     * first replica need not wait if it only missed the first election under a ring.
      */
     private void lookForSuccessor() {
         List<String> next = group.members.sets().getLast().voters();
         boolean leaves = !next.contains(group.self);
-        boolean time = group.now >= noSuccessorUntil && (leaves || group.now - since >= home());
-        if (time) {
-            next.stream()
-                    .limit(leaves ? next.size() : 1)
-                    .filter(voter -> !voter.equals(group.self)
-                            && progress(voter).isWhole()
-                            && progress(voter).wasHeardWithin(1, group.now)
-                            && progress(voter).match() >= group.commit())
-                    .findFirst()
-                    .ifPresent(this::transferTo);
+        boolean full = group.fullDisks.contains(group.self);
+        boolean yields = full && group.members.canCommit(member -> !group.fullDisks.contains(member));
+        if (group.now < noSuccessorUntil || !(leaves || yields || group.now - since >= home())) {
+            return;
         }
+        next.stream()
+                .limit(leaves || yields ? next.size() : 1)
+                .filter(voter -> leaves || (full && !yields) || !group.fullDisks.contains(voter))
+                .filter(voter -> !voter.equals(group.self)
+                        && progress(voter).isWhole()
+                        && progress(voter).wasHeardWithin(1, group.now)
+                        && progress(voter).match() >= group.commit())
+                .findFirst()
+                .ifPresent(this::transferTo);
     }
 
     private int home() {
@@ -233,7 +255,7 @@ final class Leading implements Role {
                     goBack(progress(from), rejected);
                 }
             }
-            case Message.Vote vote -> Follower.answerVote(group, from, false);
+            case Message.Vote vote -> Follower.answerVote(group, from, vote, false);
             case Message.Append _, Message.Confirm _, Message.Copy _ ->
                 throw new IllegalStateException("two leaders, " + from + " and " + group);
             case Message.PreVote _,

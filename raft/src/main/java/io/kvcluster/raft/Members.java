@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The members of the group, as the ring names them.
@@ -11,8 +12,9 @@ import java.util.Set;
  * @param epoch of the ring in which they last changed
  * @param sets one; two while the partition moves, the next ones last: each count has to hold in both
  * @param learners get entries, and count for nothing
+ * @param recoveryEpoch of the latest forced recovery, which accepts all data loss under earlier rings; 0 for none
  */
-public record Members(long epoch, List<VoterSet> sets, Set<String> learners) {
+public record Members(long epoch, List<VoterSet> sets, Set<String> learners, long recoveryEpoch) {
     public Members {
         sets = List.copyOf(sets);
         learners = Collections.unmodifiableSet(
@@ -22,8 +24,27 @@ public record Members(long epoch, List<VoterSet> sets, Set<String> learners) {
         }
     }
 
+    public Members(long epoch, List<VoterSet> sets, Set<String> learners) {
+        this(epoch, sets, learners, 0);
+    }
+
     public Members(long epoch, VoterSet voters) {
         this(epoch, List.of(voters), Set.of());
+    }
+
+    /** Whether these members can commit an entry without the others. */
+    public boolean canCommit(Predicate<String> available) {
+        return sets.stream().allMatch(set -> set.commits(available));
+    }
+
+    /** Whether these members are enough votes for an election. */
+    public boolean canElect(Predicate<String> available) {
+        return sets.stream().allMatch(set -> set.elects(available));
+    }
+
+    /** Whether a leader stays in office with only these members, itself included. */
+    public boolean canConfirm(Predicate<String> available) {
+        return sets.stream().allMatch(set -> set.confirms(available));
     }
 
     boolean isVoter(String member) {

@@ -10,12 +10,11 @@ public sealed interface Message {
     /** "Would you vote for me?" Changes nothing at the receiver. */
     record PreVote(Term term, Place last) implements Message {}
 
-    record PreVoteAnswer(Term term, boolean granted, boolean whole) implements Message {}
+    record PreVoteAnswer(Term term, boolean granted, Evidence evidence) implements Message {}
 
     record Vote(Term term, Place last) implements Message {}
 
-    /** @param whole the sender lost no records, so that its vote shows that the candidate has all that it ever held */
-    record VoteAnswer(Term term, boolean granted, boolean whole) implements Message {}
+    record VoteAnswer(Term term, boolean granted, Evidence evidence) implements Message {}
 
     /**
      * Entries that follow a place; without any it says that the leader is there.
@@ -33,6 +32,11 @@ public sealed interface Message {
 
         long last() {
             return previous.index() + entries.size();
+        }
+
+        /** The same append with only its first entries. */
+        public Append truncated(int count) {
+            return new Append(term, previous, entries.subList(0, count), commit, round, everywhere, heals);
         }
     }
 

@@ -9,7 +9,7 @@ public record Place(long index, Term term) {
     public static final Place START = new Place(0, Term.NONE);
 
     /** Whether a log that ends here has every committed entry that a log ending at the other place has (section 5.4.1 of the paper). */
-    boolean isUpToDateWith(Place other) {
+    public boolean isUpToDateWith(Place other) {
         int byTerm = term.compareTo(other.term);
         return byTerm > 0 || (byTerm == 0 && index >= other.index);
     }

@@ -68,6 +68,12 @@ public final class Raft {
                             case THE_SILENT -> Math.min(upTo, role.neededAfter());
                             case ANYBODY -> upTo;
                         });
+            case Event.DisksFull(Set<String> members) -> {
+                group.fullDisks = members;
+                if (role instanceof Leading leading) {
+                    leading.resendUnanswered();
+                }
+            }
             case Event.Changed(Members members) -> changed(members);
         }
         role.settle();
@@ -159,10 +165,7 @@ public final class Raft {
             if (!granted && !role.isContent()) {
                 role.laggardAsks();
             }
-            group.send(
-                    from,
-                    new Message.PreVoteAnswer(
-                            question.term(), granted, group.replica().whole()));
+            group.send(from, new Message.PreVoteAnswer(question.term(), granted, group.evidenceFor(question.last())));
         }
     }
 
@@ -247,9 +250,19 @@ public final class Raft {
         return group.replica().whole();
     }
 
+    /** Whether this replica leads and has committed an entry of its term, so that it can serve reads. */
+    public boolean servesReads() {
+        return role instanceof Leading leading && leading.mayRead();
+    }
+
     /** Entries that the slowest other member is not known to have; 0 where this replica does not lead. */
     public long lag() {
         return role.lag();
+    }
+
+    /** Index up to which the log is on this replica's disk. */
+    public long durable() {
+        return group.disk.durable();
     }
 
     public long commit() {

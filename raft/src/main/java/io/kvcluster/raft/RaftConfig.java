@@ -47,6 +47,22 @@ public record RaftConfig(
                 home);
     }
 
+    /** The same with another {@link #election}. */
+    public RaftConfig withElectionTicks(int ticks) {
+        return new RaftConfig(
+                ticks,
+                apart,
+                chance,
+                beat,
+                appendBytes,
+                inFlightBytes,
+                inFlightAppends,
+                uncommittedBytes,
+                uncommittedEntries,
+                keptEntries,
+                home);
+    }
+
     /** The same with other {@link #keptEntries}. */
     public RaftConfig keeping(int entries) {
         return new RaftConfig(

@@ -13,9 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param applied index up to which records are known to be applied
  */
 public record Stored(
-        Term term, @Nullable String vote, Message.Replica replica, Place start, List<Entry> entries, long applied) {
+        Term term,
+        @Nullable String vote,
+        Message.Replica replica,
+        VoterHistory history,
+        Place start,
+        List<Entry> entries,
+        long applied) {
     /** A replica that never heard of the group. */
-    public static final Stored NOTHING = new Stored(Term.NONE, null, Message.Replica.SOUND, Place.START, List.of(), 0);
+    public static final Stored NOTHING =
+            new Stored(Term.NONE, null, Message.Replica.SOUND, VoterHistory.EMPTY, Place.START, List.of(), 0);
 
     public Stored {
         entries = List.copyOf(entries);

@@ -38,6 +38,11 @@ public record VoterSet(List<String> voters, int copies, Set<String> gone) {
         return hasAtLeast(voters.size() - copies + 1, chosen);
     }
 
+    /** Whether these include every voter whose disk is not gone. */
+    boolean isUnanimous(Predicate<String> chosen) {
+        return hasAtLeast(voters.size(), chosen);
+    }
+
     /** Whether no leader of a later term can have been elected without one of these. */
     boolean confirms(Predicate<String> answered) {
         return hasAtLeast(voters.size() - votesNeeded() + 1, answered);

@@ -202,7 +202,7 @@ final class RaftSimulation {
                 replica.crash();
                 if (random.nextInt(6) == 0 && mayLoseRecords(replica)) {
                     recordsWereLost = true;
-                    replica.disk.loseRecords();
+                    replica.disk.loseRecords(replica.members.epoch());
                 }
                 after(millis, replica::boot);
             }

@@ -16,6 +16,7 @@ final class SimDisk {
     @Nullable String vote;
 
     Message.Replica replica = Message.Replica.SOUND;
+    VoterHistory history = VoterHistory.EMPTY;
     Place start = Place.START;
     long applied;
 
@@ -23,6 +24,7 @@ final class SimDisk {
         term = write.term();
         vote = write.vote();
         replica = write.replica();
+        history = write.history();
         if (write.cutFrom() > 0) {
             log.tailMap(write.cutFrom(), true).clear();
         }
@@ -37,17 +39,28 @@ final class SimDisk {
     Stored stored() {
         List<Entry> entries = new ArrayList<>();
         log.values().forEach(kept -> entries.add(kept.entry()));
-        return new Stored(term, vote, replica, start, entries, Math.max(start.index(), applied));
+        return new Stored(term, vote, replica, history, start, entries, Math.max(start.index(), applied));
     }
 
     /** Everything is gone but that it is gone. */
-    void loseRecords() {
+    void loseRecords(long epoch) {
         log.clear();
         start = Place.START;
         applied = 0;
         vote = null;
         term = new Term(term.ring(), term.election() + (1 << 20));
         replica = new Message.Replica(replica.life() + 1, false);
+        history = new VoterHistory(epoch, null, term);
+    }
+
+    /** An entry is damaged: it and all later ones are gone, but the position of the last one is known. */
+    void loseEntriesFrom(long index, long epoch) {
+        Place before = history.heldUpTo();
+        Place held = replica.whole() || (before != null && last().isUpToDateWith(before)) ? last() : before;
+        history = new VoterHistory(epoch, held, history.lastVoteForOther());
+        replica = new Message.Replica(replica.life() + 1, false);
+        log.tailMap(index, true).clear();
+        applied = Math.min(applied, index - 1);
     }
 
     Place last() {

@@ -99,7 +99,7 @@ final class Transcript {
             }
             case "loses-its-disk" -> {
                 replicas.remove(name);
-                disks.get(name).loseRecords();
+                disks.get(name).loseRecords(members.epoch());
             }
             case "starts" -> start(name);
             default -> throw new IllegalArgumentException(verb);
@@ -159,10 +159,10 @@ final class Transcript {
         return switch (message) {
             case Message.PreVote(Term term, Place last) ->
                 "would you vote for me in " + term + "? My log ends at " + last;
-            case Message.PreVoteAnswer(Term term, boolean granted, boolean _) ->
+            case Message.PreVoteAnswer(Term term, boolean granted, Evidence _) ->
                 (granted ? "I would in " : "I would not in ") + term;
             case Message.Vote(Term term, Place last) -> "vote for me in " + term + ". My log ends at " + last;
-            case Message.VoteAnswer(Term term, boolean granted, boolean _) ->
+            case Message.VoteAnswer(Term term, boolean granted, Evidence _) ->
                 (granted ? "my vote in " : "no vote in ") + term;
             case Message.Append append ->
                 "after " + append.previous()

@@ -4,11 +4,13 @@ import io.kvcluster.node.admin.NodeAdminService;
 import io.kvcluster.node.admin.NodeStatusReport;
 import io.kvcluster.node.admin.RepairService;
 import io.kvcluster.node.consensus.GroupEvents;
+import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.OperationSettings;
 import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.membership.MountedRing;
 import io.kvcluster.node.peer.GrpcTransport;
 import io.kvcluster.node.peer.PeerConfig;
+import io.kvcluster.node.repair.RepairConfig;
 import io.kvcluster.node.rpc.MetricsView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.RpcBackend;
@@ -51,6 +53,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+    private static final int RAFT_SHARE_OF_HEAP = 6;
     private static final Duration MOUNTED_RING_EVERY = Duration.ofSeconds(5);
     private static final int STORE_CLOSE_SECONDS = 30;
     private static final int HAND_OVER_SECONDS = 3;
@@ -119,7 +122,11 @@ final class Node {
                         StoreConfig.of(partitions, config.durability(), cacheBytes, config.loops())
                                 .on(environment.disk().totalBytes()),
                         PeerConfig.suspecting(Duration.ofMillis(config.suspectAfterMillis())),
-                        OperationSettings.DEFAULT),
+                        OperationSettings.DEFAULT,
+                        RepairConfig.defaults(),
+                        GroupSettings.DEFAULT
+                                .withMemory(heap / RAFT_SHARE_OF_HEAP)
+                                .withElectionTimeout(config.electionTimeoutMillis())),
                 NodeRules.DESIGNED,
                 new NodeCore.Listeners(
                         new StoreEvents(metrics),

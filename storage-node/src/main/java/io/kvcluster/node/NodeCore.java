@@ -47,6 +47,7 @@ import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.StoreListener;
+import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.resolver.ConflictResolver;
@@ -173,7 +174,8 @@ public final class NodeCore {
                 settings.address(),
                 identity,
                 () -> store.report().durableLsn(),
-                ready);
+                ready,
+                () -> store.space() != LogSpace.AVAILABLE);
         keeper = new RingKeeper(identity, environment.disk(), ringLoop);
         MembersClock time = new MembersClock(environment.clock());
         NodeHlc hlc = new NodeHlc(rules.time(time, environment.clock()), records.hlcFloor());
@@ -222,6 +224,7 @@ public final class NodeCore {
                         () -> environment.newRandom("groups"),
                         peers,
                         store.raftLog(),
+                        store::space,
                         this::copyWanted,
                         this::fenced,
                         () -> {

@@ -153,8 +153,18 @@ record RoomGauges(
     @Override
     public GroupState groups() {
         Groups.Report groups = core.groups().report();
+        Groups.Health health = core.groups().health();
         return new GroupState(
-                groups.led(), groups.leaderless(), groups.lag(), groups.won(), groups.takenOver(), groups.copies());
+                groups.led(),
+                groups.leaderless(),
+                groups.lag(),
+                groups.won(),
+                groups.takenOver(),
+                groups.copies(),
+                health.incomplete().size(),
+                health.stalled().size(),
+                core.groups().memoryBytes(),
+                core.groups().memoryLimitBytes());
     }
 
     /** @param millis since 1970; 0 for never, which has no age */

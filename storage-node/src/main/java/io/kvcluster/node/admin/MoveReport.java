@@ -11,6 +11,7 @@ import io.kvcluster.proto.admin.CopyStatus;
 import io.kvcluster.proto.admin.DrainStatus;
 import io.kvcluster.proto.admin.GroupStatus;
 import io.kvcluster.proto.admin.LedGroup;
+import io.kvcluster.proto.admin.PartitionHealth;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +78,21 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
             suspects += suspect && ring.isReplica(p, storeId) ? 1 : 0;
         }
         return suspects;
+    }
+
+    /** The partitions that cannot serve here. */
+    public PartitionHealth health(Ring ring) {
+        String storeId = store.identity().storeIdText();
+        Groups.Health groups = groupsHere.health();
+        return PartitionHealth.newBuilder()
+                .addAllLeaderless(groups.leaderless())
+                .addAllIncomplete(groups.incomplete())
+                .addAllStalled(groups.stalled())
+                .addAllSuspect(ring.partitionsOf(storeId).stream()
+                        .filter(store::suspect)
+                        .toList())
+                .setUsesRaft(groups.usesRaft())
+                .build();
     }
 
     /** Empty while the store cannot tell: an index that is being rebuilt shows no keys. The ring is read before what is held. */

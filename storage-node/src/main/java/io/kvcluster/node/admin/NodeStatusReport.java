@@ -77,6 +77,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
             status.setRingEpoch(ring.epoch())
                     .setRingHash(ring.hash())
                     .setSuspectPartitions(moves.suspectReplicas(ring))
+                    .setHealth(moves.health(ring))
                     .setOwnedPartitions(
                             ring.partitionsOf(storage.identity().storeIdText()).size());
         }

@@ -24,6 +24,11 @@ public record RequestContext(
         return its == null ? this : new RequestContext(level, deadlineNanos, requestId, forwarded, its);
     }
 
+    /** The same options at another level. */
+    public RequestContext at(ConsistencyLevel other) {
+        return new RequestContext(other, deadlineNanos, requestId, forwarded, condition);
+    }
+
     /** The write is applied only if this holds of the key. */
     public sealed interface Condition {
         /** @param present version of the key; 0 when it has no value */

@@ -37,6 +37,10 @@ final class CapableMembers {
         }
     }
 
+    boolean hasBegun() {
+        return began.get();
+    }
+
     /** Every member knows what it means that a group gives a key back. */
     boolean canRelease() {
         Ring ring = rings.get();

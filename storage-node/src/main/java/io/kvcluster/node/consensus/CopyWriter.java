@@ -4,8 +4,6 @@ import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.GroupSide;
 import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.seams.Loop;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -23,8 +21,7 @@ final class CopyWriter {
     private final GroupSide copy;
     private final Consumer<Runnable> group;
     private final Consumer<HeldEntry> stored;
-    /** What the disk has no room for. */
-    private final Set<HeldEntry> refused = new HashSet<>();
+
     /** Index of the last entry of the latest round. */
     private long begun;
 
@@ -45,10 +42,6 @@ final class CopyWriter {
         this.stored = stored;
     }
 
-    boolean isDiskFull() {
-        return !refused.isEmpty();
-    }
-
     /** The copy has everything up to this index. */
     void restart(long after) {
         begun = after;
@@ -59,7 +52,7 @@ final class CopyWriter {
     /** @param upTo index of the last entry that is */
     void committed(long upTo) {
         while (committed < upTo) {
-            bytes += entries.get(++committed).bytes.size();
+            bytes += entries.get(++committed).entry.bytes();
         }
         if (bytes >= ROUND_BYTES) {
             writeNow();
@@ -97,27 +90,20 @@ final class CopyWriter {
 
     private void write(HeldEntry entry) {
         if (entry.key == null || entry.record == null) {
-            group.accept(() -> ended(entry));
+            group.accept(() -> stored.accept(entry));
             return;
         }
         copy.apply(entry.key, entry.record, entry.encoded(), new WriteListener() {
             @Override
             public void durable() {
-                group.accept(() -> ended(entry));
+                group.accept(() -> stored.accept(entry));
             }
 
             @Override
             public void refused(Refusal why) {
-                if (why == Refusal.DISK_FULL) {
-                    refused.add(entry);
-                }
+
                 loop.after(AGAIN_NANOS, () -> group.accept(() -> write(entry)));
             }
         });
-    }
-
-    private void ended(HeldEntry entry) {
-        refused.remove(entry);
-        stored.accept(entry);
     }
 }

@@ -2,12 +2,15 @@ package io.kvcluster.node.consensus;
 
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.coordinator.GroupLeaders.Unserved;
 import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.node.replica.GroupSide;
+import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.proto.raft.GroupState;
 import io.kvcluster.raft.Effect;
+import io.kvcluster.raft.Entry;
 import io.kvcluster.raft.Event;
 import io.kvcluster.raft.Members;
 import io.kvcluster.raft.Message;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,11 @@ final class Group implements ReadQuestion.Reader {
 
     private static final long LOOK_AGAIN_NANOS = 2_000_000;
     private static final int DROPPED_TOGETHER = 8;
+    /** Evicted entries are read back for applying in batches of about this size. */
+    private static final int LOAD_BYTES = 256 << 10;
+    /** A group without a leader, or without commits, is reported after this time. A failover takes less. */
+    private static final long UNHEALTHY_TICKS = 3_000 / GroupSettings.TICK_MILLIS;
+
     private static final byte[] SAME = {};
 
     private final GroupTies ties;
@@ -42,6 +51,8 @@ final class Group implements ReadQuestion.Reader {
     private final HeldEntries entries;
     private final CopyWriter writer;
     private final GroupMail mail;
+    private final EvictedEntries evicted;
+    private final ReleaseMarker releases;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean busy;
     private boolean closed;
@@ -53,21 +64,36 @@ final class Group implements ReadQuestion.Reader {
     private Effect.@Nullable Persist promised;
     private @Nullable String leader;
     private Members members;
-    /** Committed, and on its way into the copy. */
+    /** Committed and durable here. Ahead of {@link #applied} while evicted entries are read back. */
+    private long committed;
+
+    private boolean loading;
+    /** Committed, and on its way into the copy. Entries after {@link #stored} and up to here are never evicted. */
     private long applied;
     /** Durable there. */
     private long stored;
 
     /** Entries up to this index were offered to the core, which may give them up. */
     private long offered;
-    /** As {@link KeptGroup#released()}, durably. */
-    private long released;
+    /** Size of the entries that were dropped since the state was written: the log keeps them until it is written again. */
+    private long droppedBytes;
 
     private final Proposals proposals;
     private Effect.Refused.@Nullable Why refused;
     private final ReadPoints reads = new ReadPoints();
     private final WantedRecords records;
-    private final long life;
+    private long life;
+    private final boolean openedDamaged;
+    /** After winning an election while incomplete: the leader serves once the copy has the entries up to this index. Otherwise 0. */
+    private long servesFrom;
+    /** Whether enough replicas can take values, as found since the last tick. */
+    private boolean acceptsValues;
+    /** This replica declined entries for lack of space since the last maintenance. */
+    private boolean declined;
+
+    private int leaderlessTicks;
+    private int stalledTicks;
+    private long appliedAtLastTick;
 
     private final LatestRing latestRing;
 
@@ -78,13 +104,15 @@ final class Group implements ReadQuestion.Reader {
         this.partition = partition;
         this.copy = copy;
         this.life = copy.life();
+        this.openedDamaged = copy.damaged();
         this.latestRing = new LatestRing(kept.stored().start().term().ring());
         this.members = members;
         this.state = kept.state();
-        this.released = kept.released();
+
         this.applied = kept.stored().start().index();
         this.stored = applied;
-        this.entries = new HeldEntries(applied + 1);
+        this.committed = applied;
+        this.entries = new HeldEntries(applied + 1, ties.memory());
         for (HeldEntry entry : kept.entries()) {
             entries.add(entry);
             if (entry.isRelease && entry.index <= kept.released()) {
@@ -92,7 +120,9 @@ final class Group implements ReadQuestion.Reader {
             }
         }
         this.records = new WantedRecords(ties, partition);
-        this.mail = new GroupMail(ties, partition, entries);
+        this.evicted = new EvictedEntries(ties.loader(), partition, entries, this::run);
+        this.mail = new GroupMail(ties, partition, entries, evicted);
+        this.releases = new ReleaseMarker(entries, kept.released(), this::writeReleased, this::ended);
         this.writer = new CopyWriter(ties.loop(), entries, copy, this::run, this::stored);
         writer.restart(applied);
         copy.follow(entries.ahead(() -> applied));
@@ -122,7 +152,11 @@ final class Group implements ReadQuestion.Reader {
 
     /** @param first index of the first of the entries that come with the event */
     private void step(Event event, long first, List<HeldEntry> arriving) {
+        boolean wasWhole = core.isWhole();
         List<Effect> effects = core.step(event);
+        if (!wasWhole && ties.storeId().equals(core.leader())) {
+            servesFrom = core.last().index();
+        }
         ties.followed().follows(partition, core.followed());
         for (Effect effect : effects) {
             carryOut(effect, first, arriving);
@@ -133,7 +167,10 @@ final class Group implements ReadQuestion.Reader {
         switch (effect) {
             case Effect.Persist persist -> persist(persist, first, arriving);
             case Effect.Send(String to, Message message) -> mail.send(to, message);
-            case Effect.Commit(long upTo) -> apply(upTo);
+            case Effect.Commit(long upTo) -> {
+                committed = Math.max(committed, upTo);
+                apply();
+            }
             case Effect.Readable(long index, List<Long> readable) ->
                 readable.forEach(token -> reads.readable(token, index, applied));
             case Effect.Lost(List<Long> lost) -> lost.forEach(reads::lost);
@@ -151,9 +188,55 @@ final class Group implements ReadQuestion.Reader {
     void tick() {
         lookForLeader();
         run(() -> step(new Event.Tick()));
+        acceptsValues = false;
+        leaderlessTicks = leader == null ? leaderlessTicks + 1 : 0;
+        stalledTicks = leads() && applied == appliedAtLastTick && (applied < entries.last() || !canCommit())
+                ? stalledTicks + 1
+                : 0;
+        appliedAtLastTick = applied;
         if (leads()) {
             ties.events().lags(partition, core.lag());
         }
+    }
+
+    /** About once a second. */
+    void maintain() {
+        wakeOthers();
+        run(() -> {
+            proposals.dropAbandoned();
+            reads.dropAbandoned();
+            if (entries.bytes() > ties.settings().fewBytes()) {
+                drop(ties.settings().lacking(entries.bytes()));
+            }
+            if (droppedBytes > ties.settings().fewBytes()) {
+                writeState(() -> {});
+            }
+        });
+        String from = leader;
+        if (declined && from != null) {
+            ties.copies().wanted(partition, from); // repair brings the deletes that free space here
+        }
+        declined = false;
+    }
+
+    /** Releases memory: drops stored entries that only these replicas lack, and evicts the payloads that are not needed now. */
+    void shrink(Event.Lacking lacking) {
+        if (entries.bytes() == 0) {
+            return;
+        }
+        writer.hurry();
+        run(() -> {
+            proposals.dropAbandoned();
+            drop(lacking);
+            long durable = core.durable();
+            entries.evict(entry -> entry.stored
+                    || (entry.index > applied && entry.index <= durable && !proposals.isWaiting(entry.index)));
+        });
+    }
+
+    /** @param stores whose disks are full */
+    void disksFull(Set<String> stores) {
+        run(() -> step(new Event.DisksFull(stores)));
     }
 
     private void lookForLeader() {
@@ -188,25 +271,49 @@ final class Group implements ReadQuestion.Reader {
 
     void received(String from, ByteString message) throws UnreadableException {
         List<HeldEntry> arriving = new ArrayList<>(1);
-        Message decoded = GroupCodec.decode(
-                message, (after, sent) -> isShortOfSpace() ? List.of() : entries.same(after, sent, arriving));
-        if (decoded != null) {
+        Message decoded = GroupCodec.decode(message, (after, sent) -> entries.same(after, sent, arriving));
+        if (decoded instanceof Message.Append append) {
+            Message accepted = accepted(append, arriving);
+            run(() -> step(new Event.Received(from, accepted), append.previous().index() + 1, arriving));
+        } else if (decoded != null) {
             if (decoded instanceof Message.PreVote) {
                 lookForLeader(); // the other one saw first that it is gone
             }
-            long first =
-                    decoded instanceof Message.Append append ? append.previous().index() + 1 : 0;
-            run(() -> step(new Event.Received(from, decoded), first, arriving));
+            run(() -> step(new Event.Received(from, decoded)));
         }
+    }
+
+    /** The append up to the first new value for which this replica has no memory or disk space. The leader sends the rest again. */
+    private Message.Append accepted(Message.Append append, List<HeldEntry> arriving) {
+        boolean noMemory = ties.memory().isExhausted();
+        if (!noMemory && ties.space().get() != LogSpace.EXHAUSTED) {
+            return append;
+        }
+        for (int i = 0; i < arriving.size(); i++) {
+            long index = append.previous().index() + 1 + i;
+            if (arriving.get(i).hasValue && index > entries.last() && (noMemory || !isNeededToCommit(index, append))) {
+                declined |= !noMemory;
+                return append.truncated(i);
+            }
+        }
+        return append;
+    }
+
+    /** Deletes queue behind an uncommitted value, so a full disk still takes one that the other replicas cannot commit alone. */
+    private boolean isNeededToCommit(long index, Message.Append append) {
+        return index > append.commit() && !members.canCommit(this::hasSpace);
     }
 
     // --- the log
 
     private void persist(Effect.Persist persist, long first, List<HeldEntry> arriving) {
-        if (persist.start().index() > entries.last()) {
+        if (persist.start().index() > entries.last()
+                || (persist.cutFrom() > 0
+                        && persist.cutFrom() <= persist.start().index())) {
             entries.restart(persist.start().index());
             proposals.forget(persist.start().index());
             applied = persist.start().index();
+            committed = applied;
             stored = applied;
             writer.restart(applied);
             latestRing.committed(applied, persist.start().term().ring());
@@ -220,7 +327,7 @@ final class Group implements ReadQuestion.Reader {
                     ? arriving.get((int) at)
                     : HeldEntry.beginning(persist.entries().get(i).term());
             entries.add(entry);
-            bytes.add(entry.bytes.asReadOnlyByteBuffer());
+            bytes.add(entry.bytes().asReadOnlyByteBuffer());
         }
         byte[] changed = SAME;
         Effect.Persist before = promised;
@@ -228,6 +335,7 @@ final class Group implements ReadQuestion.Reader {
             GroupState now = KeptGroup.state(persist, state.getReleased());
             changed = now.equals(state) ? SAME : now.toByteArray();
             state = now;
+            droppedBytes = 0;
         }
         promised = persist;
         ties.log()
@@ -237,39 +345,68 @@ final class Group implements ReadQuestion.Reader {
                         () -> run(() -> step(new Event.Persisted(persist.number()))));
     }
 
+    /** Writes the state outside a step of the core, with the present start of the log. */
+    private void writeState(Runnable durable) {
+        state = state.toBuilder().setStart(GroupCodec.encode(core.start())).build();
+        droppedBytes = 0;
+        RaftLog.Write write =
+                new RaftLog.Write(state.toByteArray(), core.start().index(), entries.last(), List.of());
+        ties.log().write(partition, write, () -> run(durable));
+    }
+
+    private void writeReleased(long released, Runnable durable) {
+        state = state.toBuilder()
+                .setReleased(Math.max(state.getReleased(), released))
+                .build();
+        writeState(durable);
+    }
+
     // --- committed entries go into the copy
 
-    private void apply(long upTo) {
+    /** Applies committed entries up to the first one that has to be read back from the log. */
+    private void apply() {
         long before = applied;
-        applied = Math.max(before, upTo);
-        for (long index = before + 1; index <= upTo; index++) {
+        while (applied < committed && !needsLoading(entries.get(applied + 1))) {
+            applied++;
+        }
+        for (long index = before + 1; index <= applied; index++) {
             HeldEntry entry = entries.get(index);
             latestRing.committed(index, entry.entry.term().ring());
             proposals.decided(index, entry);
+        }
+        if (applied < committed && !loading) {
+            load(applied + 1);
         }
         writer.committed(applied);
         reads.applied(applied);
     }
 
+    private static boolean needsLoading(HeldEntry entry) {
+        return entry.isEvicted() && !entry.stored;
+    }
+
+    private void load(long first) {
+        List<Entry> batch = new ArrayList<>();
+        for (long bytes = 0;
+                bytes < LOAD_BYTES && first + batch.size() <= committed;
+                bytes += batch.getLast().bytes()) {
+            batch.add(entries.get(first + batch.size()).entry);
+        }
+        loading = true;
+        evicted.read(first, batch, loaded -> {
+            loading = evicted.isUnreadable();
+            for (int i = 0; i < loaded.size(); i++) {
+                entries.restore(first + i, loaded.get(i));
+            }
+            apply();
+        });
+    }
+
     private void stored(HeldEntry entry) {
-        if (!entry.isRelease || entry.index <= released) {
-            ended(entry);
-        } else if (entries.hasRelease(released, entry.index, applied)) {
-            ties.loop().after(LOOK_AGAIN_NANOS, () -> run(() -> stored(entry)));
+        if (entry.isRelease) {
+            releases.stored(entry, applied);
         } else {
-            state = state.toBuilder()
-                    .setReleased(Math.max(state.getReleased(), entry.index))
-                    .build();
-            RaftLog.Write write =
-                    new RaftLog.Write(state.toByteArray(), state.getStart().getIndex(), entries.last(), List.of());
-            ties.log()
-                    .write(
-                            partition,
-                            write,
-                            () -> run(() -> {
-                                released = Math.max(released, entry.index);
-                                ended(entry);
-                            }));
+            ended(entry);
         }
     }
 
@@ -281,10 +418,18 @@ final class Group implements ReadQuestion.Reader {
         int few = ties.settings().fewBytes();
         boolean worthAStep = stored >= offered + DROPPED_TOGETHER || entries.bytes() > 4L * few;
         if (entries.bytes() > few && worthAStep) {
-            offered = stored;
-            step(new Event.Dropped(stored, ties.settings().lacking(entries.bytes())));
-            entries.drop(core.start().index());
+            drop(ties.settings().lacking(entries.bytes()));
         }
+        releases.advance(applied);
+    }
+
+    /** Drops the stored entries that no replica, or only these, may lack. */
+    private void drop(Event.Lacking lacking) {
+        long before = entries.bytes();
+        offered = stored;
+        step(new Event.Dropped(stored, lacking));
+        entries.drop(core.start().index());
+        droppedBytes += before - entries.bytes();
     }
 
     /** This replica has all that the store held, which had applied entries up to the index when they began to compare. */
@@ -366,9 +511,9 @@ final class Group implements ReadQuestion.Reader {
         });
     }
 
-    /** Runs the task when so much is committed here, whoever leads then. Only in a task of {@link #run}. */
-    void whenCommitted(long index, Runnable then) {
-        reads.await(index, applied, then);
+    /** Runs the task when so much is committed here, whoever leads then, unless it is abandoned before. Only in a task of {@link #run}. */
+    void whenCommitted(long index, BooleanSupplier abandoned, Runnable then) {
+        reads.await(index, applied, abandoned, then);
     }
 
     /** Tells when the copy has the entries that the log has now, but those that are cut meanwhile; false after a while. */
@@ -387,12 +532,61 @@ final class Group implements ReadQuestion.Reader {
         }
     }
 
-    /**
-     * Entries whose records the disk has no room for stay in memory, so no more are taken: proposals are refused, and the leader counts this
-     * replica as one that lags.
-     */
-    boolean isShortOfSpace() {
-        return entries.bytes() > 2L * ties.settings().keptBytes() && writer.isDiskFull();
+    /** Why this leader cannot commit a write now; null if it can. */
+    @Nullable Unserved writeObstacle(boolean hasValue) {
+        if (hasValue ? !ties.memory().admitsValues() : ties.memory().isExhausted()) {
+            return Unserved.OVERLOADED;
+        }
+        boolean full = ties.space().get() != LogSpace.AVAILABLE;
+        acceptsValues = acceptsValues || members.canCommit(this::hasSpace);
+        if (!acceptsValues && !canCommit()) {
+            return whyNoCommit();
+        }
+        return hasValue && (full || !acceptsValues) ? Unserved.DISK_FULL : null;
+    }
+
+    /** Why this leader cannot serve a read now; null if it can. Reads need one committed entry of its term. */
+    @Nullable Unserved readObstacle() {
+        return core.servesReads() || (canCommit() && !isStalled()) ? null : whyNoCommit();
+    }
+
+    /** A leader that reaches too few replicas to stay in office may be replaced in a moment. */
+    private Unserved whyNoCommit() {
+        return members.canConfirm(ties.peers()::isUp) ? Unserved.TOO_FEW_REPLICAS : Unserved.NOT_THE_LEADER;
+    }
+
+    private boolean canCommit() {
+        return members.canCommit(ties.peers()::isUp);
+    }
+
+    private boolean hasSpace(String member) {
+        return ties.peers().isUp(member) && !ties.peers().isDiskFull(member);
+    }
+
+    /** The copy of a leader that was incomplete may be ahead of its log, or still under repair. */
+    boolean isRecovering() {
+        if (servesFrom > 0 && storedUpTo() >= servesFrom && !copy.suspect()) {
+            servesFrom = 0;
+        }
+        return servesFrom > 0;
+    }
+
+    /** An election has failed, and too few voters are reachable for another. */
+    boolean lacksVoters() {
+        return leaderlessTicks > ties.settings().raft().election() && !members.canElect(ties.peers()::isUp);
+    }
+
+    boolean isLeaderless() {
+        return leaderlessTicks >= unhealthyTicks();
+    }
+
+    /** It leads, and has been unable to commit for a while. */
+    boolean isStalled() {
+        return stalledTicks >= unhealthyTicks();
+    }
+
+    private long unhealthyTicks() {
+        return Math.max(UNHEALTHY_TICKS, 3L * ties.settings().raft().election());
     }
 
     /** Another replica is to lead, before this one goes. */
@@ -416,7 +610,7 @@ final class Group implements ReadQuestion.Reader {
      * The group may sleep elsewhere, because it never had an entry. This replica cannot stand before it is whole, and only a leader tells it that it
      * is: any message wakes the others, who elect one.
      */
-    void wakeOthers() {
+    private void wakeOthers() {
         if (!isWhole() && leader == null) {
             members.all().stream()
                     .filter(member -> !member.equals(ties.storeId()))
@@ -424,9 +618,14 @@ final class Group implements ReadQuestion.Reader {
         }
     }
 
-    /** The copy has lost or dropped records since this group began. */
-    boolean lostRecords() {
-        return copy.life() != life;
+    /** Data that this group relies on was lost since it was opened, so it has to be opened again. */
+    boolean lostData() {
+        boolean damaged = copy.damaged();
+        boolean nothingToLose = !isWhole() && core.last().index() == 0;
+        if (damaged ? openedDamaged && nothingToLose : copy.suspect()) {
+            life = copy.life(); // the loss is already accounted for, or it concerns only unsynced writes
+        }
+        return evicted.isUnreadable() || copy.life() != life || (damaged && !openedDamaged);
     }
 
     /**
@@ -445,5 +644,7 @@ final class Group implements ReadQuestion.Reader {
         ties.followed().follows(partition, null);
         copy.follow(GroupSide.Ahead.NOTHING);
         proposals.forget(Long.MAX_VALUE);
+        evicted.close();
+        entries.restart(applied);
     }
 }

@@ -11,6 +11,7 @@ import io.kvcluster.proto.raft.GroupRejected;
 import io.kvcluster.proto.raft.GroupReplica;
 import io.kvcluster.proto.raft.GroupTerm;
 import io.kvcluster.proto.raft.GroupVote;
+import io.kvcluster.raft.Evidence;
 import io.kvcluster.raft.Message;
 import io.kvcluster.raft.Place;
 import io.kvcluster.raft.Term;
@@ -46,8 +47,19 @@ final class GroupCodec {
         return new Place(place.getIndex(), decode(place.getTerm()));
     }
 
-    private static GroupVote vote(boolean granted, boolean whole) {
-        return GroupVote.newBuilder().setGranted(granted).setWhole(whole).build();
+    private static GroupVote vote(boolean granted, Evidence evidence) {
+        return GroupVote.newBuilder()
+                .setGranted(granted)
+                .setWhole(evidence == Evidence.COMPLETE)
+                .setLossAccepted(evidence == Evidence.LOSS_ACCEPTED)
+                .build();
+    }
+
+    private static Evidence evidence(GroupVote vote) {
+        if (vote.getWhole()) {
+            return Evidence.COMPLETE;
+        }
+        return vote.getLossAccepted() ? Evidence.LOSS_ACCEPTED : Evidence.NONE;
     }
 
     static GroupReplica encode(Message.Replica replica) {
@@ -74,9 +86,9 @@ final class GroupCodec {
         GroupMessage.Builder into = GroupMessage.newBuilder().setTerm(encode(message.term()));
         switch (message) {
             case Message.PreVote question -> into.setPreVote(encode(question.last()));
-            case Message.PreVoteAnswer answer -> into.setPreVoteAnswer(vote(answer.granted(), answer.whole()));
+            case Message.PreVoteAnswer answer -> into.setPreVoteAnswer(vote(answer.granted(), answer.evidence()));
             case Message.Vote question -> into.setVote(encode(question.last()));
-            case Message.VoteAnswer answer -> into.setVoteAnswer(vote(answer.granted(), answer.whole()));
+            case Message.VoteAnswer answer -> into.setVoteAnswer(vote(answer.granted(), answer.evidence()));
             // As an append after the first place: members of any release answer it with a match of 0.
             case Message.Confirm question ->
                 into.setAppend(GroupAppend.newBuilder()
@@ -128,15 +140,10 @@ final class GroupCodec {
             case PRE_VOTE -> new Message.PreVote(term, decode(message.getPreVote()));
             case PRE_VOTE_ANSWER ->
                 new Message.PreVoteAnswer(
-                        term,
-                        message.getPreVoteAnswer().getGranted(),
-                        message.getPreVoteAnswer().getWhole());
+                        term, message.getPreVoteAnswer().getGranted(), evidence(message.getPreVoteAnswer()));
             case VOTE -> new Message.Vote(term, decode(message.getVote()));
             case VOTE_ANSWER ->
-                new Message.VoteAnswer(
-                        term,
-                        message.getVoteAnswer().getGranted(),
-                        message.getVoteAnswer().getWhole());
+                new Message.VoteAnswer(term, message.getVoteAnswer().getGranted(), evidence(message.getVoteAnswer()));
             case REJECTED -> {
                 GroupRejected rejected = message.getRejected();
                 yield new Message.Rejected(

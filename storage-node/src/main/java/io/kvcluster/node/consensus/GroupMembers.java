@@ -6,6 +6,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.raft.Members;
 import io.kvcluster.raft.VoterSet;
+import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Set;
@@ -28,17 +29,30 @@ final class GroupMembers {
         VoterSet present =
                 voters(ring.replicas(partition), ring.hasSingleLeader(partition) ? ring.write(partition) : 0);
         if (!ring.moves(partition)) {
-            return new Members(epoch, present);
+            return new Members(epoch, List.of(present), Set.of(), ring.recoveryEpoch());
         }
         if (ring.move(partition).getPhase() == MovePhase.COPY) {
             Set<String> joining = stores(ring.target(partition));
             joining.removeAll(present.voters());
-            return new Members(epoch, List.of(present), joining);
+            return new Members(epoch, List.of(present), joining, ring.recoveryEpoch());
         }
         VoterSet target =
                 voters(ring.target(partition), ring.targetHasSingleLeader(partition) ? ring.targetWrite(partition) : 0);
-        boolean back = ring.move(partition).getPhase() == MovePhase.BACK;
-        return new Members(epoch, back ? List.of(target, present) : List.of(present, target), Set.of());
+        List<VoterSet> sets = ring.move(partition).getPhase() == MovePhase.BACK
+                ? List.of(target, present)
+                : List.of(relaxed(present, target), target);
+        return new Members(epoch, sets, Set.of(), ring.recoveryEpoch());
+    }
+
+    /**
+     * While the write quorum is lowered, the present voters commit with the lower one, so that the change does not need the member whose absence
+     * is the reason for it. <b>Must</b>: no lower than their elections allow, because the change may be cancelled.
+     */
+    private static VoterSet relaxed(VoterSet present, VoterSet target) {
+        int voters = present.voters().size();
+        int metByElections = voters - QuorumNeeds.votes(voters, present.copies()) + 1;
+        int copies = Math.min(present.copies(), Math.max(target.copies(), metByElections));
+        return new VoterSet(present.voters(), copies, present.gone());
     }
 
     /** @param copies that make a write; 0 for a majority */

@@ -3,7 +3,9 @@ package io.kvcluster.node.consensus;
 import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -21,6 +23,9 @@ record GroupTies(
         GroupSettings settings,
         Peers peers,
         RaftLog log,
+        Supplier<LogSpace> space,
+        RaftMemory memory,
+        EntryLoader loader,
         Groups.CopyRequests copies,
         GroupEvents events,
         DelaySettings delays,

@@ -7,6 +7,7 @@ import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ public final class Groups implements GroupLeaders {
             Supplier<RandomGenerator> randoms,
             Peers peers,
             RaftLog log,
+            Supplier<LogSpace> space,
             CopyRequests copies,
             FencedKeys fenced,
             Runnable firstGroup,
@@ -75,6 +78,24 @@ public final class Groups implements GroupLeaders {
      */
     public record Report(int led, int leaderless, long lag, long won, long takenOver, long copies) {}
 
+    /**
+     * The partitions whose groups cannot serve here, by cause.
+     *
+     * @param leaderless without a known leader for several seconds
+     * @param incomplete this replica lost data, and no leader has restored it yet
+     * @param stalled led here, and unable to commit for several seconds
+     * @param usesRaft this node takes part in at least one group
+     */
+    public record Health(List<Integer> leaderless, List<Integer> incomplete, List<Integer> stalled, boolean usesRaft) {
+        static final Health GOOD = new Health(List.of(), List.of(), List.of(), false);
+
+        public Health {
+            leaderless = List.copyOf(leaderless);
+            incomplete = List.copyOf(incomplete);
+            stalled = List.copyOf(stalled);
+        }
+    }
+
     private final Setup setup;
     private final CapableMembers capable;
     private final GroupTally tally;
@@ -88,6 +109,8 @@ public final class Groups implements GroupLeaders {
         this.followed = new FollowedLeaders(setup.replicas().size());
         for (int i = 0; i < setup.loops().size(); i++) {
             RandomGenerator random = setup.randoms().get();
+            RaftMemory memory = new RaftMemory(
+                    setup.settings().memoryBytes() / setup.loops().size());
             GroupTies ties = new GroupTies(
                     setup.storeId(),
                     setup.loops().get(i),
@@ -96,6 +119,9 @@ public final class Groups implements GroupLeaders {
                     setup.settings(),
                     setup.peers(),
                     setup.log(),
+                    setup.space(),
+                    memory,
+                    new EntryLoader(setup.log(), memory),
                     setup.copies(),
                     tally,
                     new DelaySettings(random),
@@ -174,6 +200,29 @@ public final class Groups implements GroupLeaders {
         return tally.report();
     }
 
+    /** Any thread. */
+    public Health health() {
+        List<Health> all = loops.stream().map(LoopGroups::health).toList();
+        return new Health(
+                sorted(all, Health::leaderless),
+                sorted(all, Health::incomplete),
+                sorted(all, Health::stalled),
+                all.stream().anyMatch(Health::usesRaft));
+    }
+
+    private static List<Integer> sorted(List<Health> all, Function<Health, List<Integer>> partitions) {
+        return all.stream().map(partitions).flatMap(List::stream).sorted().toList();
+    }
+
+    /** Heap that the entries of all groups take. Any thread. */
+    public long memoryBytes() {
+        return loops.stream().mapToLong(LoopGroups::memoryUsed).sum();
+    }
+
+    public long memoryLimitBytes() {
+        return setup.settings().memoryBytes();
+    }
+
     /**
      * A group that this store leads.
      *
@@ -227,5 +276,10 @@ public final class Groups implements GroupLeaders {
     @Override
     public void write(int partition, Write write, Answer answer) {
         of(partition).write(partition, write, answer);
+    }
+
+    @Override
+    public void confirmLeadership(int partition, Consumer<Boolean> then) {
+        of(partition).confirmLeadership(partition, then);
     }
 }

@@ -11,19 +11,23 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The entries that this replica keeps, by index; and by key those whose records the copy of the partition does not have yet. */
 final class HeldEntries {
     private final List<HeldEntry> entries = new ArrayList<>();
     private final Map<Key, HeldEntry> newest = new HashMap<>();
+    private final RaftMemory memory;
     private long first;
     private long bytes;
 
     /** @param first index of the next entry */
-    HeldEntries(long first) {
+    HeldEntries(long first, RaftMemory memory) {
+        this.memory = memory;
         this.first = first;
     }
 
@@ -31,9 +35,17 @@ final class HeldEntries {
         return first + entries.size() - 1;
     }
 
-    /** Of all that are kept. */
+    /** Size in the log of all that are kept, evicted or not. */
     long bytes() {
         return bytes;
+    }
+
+    boolean has(long index) {
+        return index >= first && index <= last();
+    }
+
+    private boolean holds(HeldEntry entry) {
+        return has(entry.index) && get(entry.index) == entry;
     }
 
     HeldEntry get(long index) {
@@ -59,7 +71,7 @@ final class HeldEntries {
 
     /** The entry of these bytes: the one that is here, if it came before. To compare is much less work than to decode. */
     private HeldEntry same(long index, ByteString bytes) throws UnreadableException {
-        if (index >= first && index <= last() && get(index).bytes.equals(bytes)) {
+        if (has(index) && !get(index).isEvicted() && get(index).bytes().equals(bytes)) {
             return get(index);
         }
         return HeldEntry.decode(bytes);
@@ -68,7 +80,8 @@ final class HeldEntries {
     void add(HeldEntry entry) {
         entry.index = last() + 1;
         entries.add(entry);
-        bytes += entry.bytes.size();
+        bytes += entry.entry.bytes();
+        memory.charge(entry.payloadBytes(), entry.metadataBytes());
         if (entry.key != null) {
             entry.older = newest.put(entry.key, entry);
         }
@@ -78,11 +91,16 @@ final class HeldEntries {
     void cut(long from) {
         while (last() >= from && !entries.isEmpty()) {
             HeldEntry entry = entries.removeLast();
-            bytes -= entry.bytes.size();
+            removed(entry);
             if (entry.key != null && newest.get(entry.key) == entry) {
                 show(entry.key, entry.older);
             }
         }
+    }
+
+    private void removed(HeldEntry entry) {
+        bytes -= entry.entry.bytes();
+        memory.charge(-entry.payloadBytes(), -entry.metadataBytes());
     }
 
     private void show(Key key, @Nullable HeldEntry older) {
@@ -105,9 +123,9 @@ final class HeldEntries {
         HeldEntry each = entry;
         while (each != null) {
             HeldEntry older = each.older;
-            each.stored = true;
-            each.older = null;
-            each.record = null;
+            long before = each.payloadBytes();
+            each.markStored();
+            recharge(each, before);
             each = older;
         }
         if (entry.key != null && newest.get(entry.key) == entry) {
@@ -115,20 +133,43 @@ final class HeldEntries {
         }
     }
 
+    private void recharge(HeldEntry entry, long payloadBytesBefore) {
+        if (holds(entry)) {
+            memory.charge(entry.payloadBytes() - payloadBytesBefore, 0);
+        }
+    }
+
+    /** Evicts the payloads of the durable entries that the predicate selects. */
+    void evict(Predicate<HeldEntry> selected) {
+        for (HeldEntry entry : entries) {
+            if (!entry.isEvicted() && selected.test(entry)) {
+                long before = entry.payloadBytes();
+                entry.evict();
+                recharge(entry, before);
+            }
+        }
+    }
+
+    /** @param loaded the entry at this index, read back from the log */
+    void restore(long index, HeldEntry loaded) {
+        HeldEntry entry = get(index);
+        long before = entry.payloadBytes();
+        entry.restore(loaded);
+        recharge(entry, before);
+    }
+
     /**
-     * An entry between the two gives a key back, and is on its way into the copy.
+     * The entry releases a key and is on its way into the copy.
      *
      * @param applied as of {@link #ahead}
      */
     @SuppressWarnings("ReferenceEquality") // whether it is this entry that is the newest
-    boolean hasRelease(long after, long before, long applied) {
-        for (long index = Math.max(after + 1, first); index < before; index++) {
-            HeldEntry entry = get(index);
-            if (entry.isRelease && entry.key != null && newest(entry.key, applied) == entry) {
-                return true;
-            }
+    boolean isUnstoredRelease(long index, long applied) {
+        if (!has(index)) {
+            return false;
         }
-        return false;
+        HeldEntry entry = get(index);
+        return entry.isRelease && entry.key != null && newest(entry.key, applied) == entry;
     }
 
     /** Gives up entries up to this index; all of them are stored. */
@@ -136,7 +177,7 @@ final class HeldEntries {
         int count = (int) (upTo - first + 1);
         if (count > 0) {
             List<HeldEntry> dropped = entries.subList(0, count);
-            dropped.forEach(entry -> bytes -= entry.bytes.size());
+            dropped.forEach(this::removed);
             dropped.clear();
             first = upTo + 1;
         }
@@ -159,8 +200,8 @@ final class HeldEntries {
             @Override
             public void each(BiConsumer<Key, RecordMeta> record) {
                 newest.forEach((key, latest) -> {
-                    for (HeldEntry entry = latest; entry != null && entry.record != null; entry = entry.older) {
-                        record.accept(key, entry.record.meta());
+                    for (HeldEntry entry = latest; entry != null && !entry.stored; entry = entry.older) {
+                        record.accept(key, Objects.requireNonNull(entry.meta()));
                     }
                 });
             }

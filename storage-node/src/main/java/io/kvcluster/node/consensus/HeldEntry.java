@@ -9,28 +9,39 @@ import io.kvcluster.node.peer.Received;
 import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
+import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.raft.GroupEntry;
 import io.kvcluster.raft.Entry;
 import io.kvcluster.raft.Term;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An entry with its bytes, which are the same in each log and on the way there. */
+/** A Raft entry. Its payload, which is the same in each log and on the wire, can be evicted once the entry is durable. */
 final class HeldEntry {
     private static final int TERM = ProtoFields.message(GroupEntry.TERM_FIELD_NUMBER);
     private static final int KEY = ProtoFields.message(GroupEntry.KEY_FIELD_NUMBER);
     private static final int RECORD = ProtoFields.message(GroupEntry.RECORD_FIELD_NUMBER);
 
+    /** Heap that an entry takes besides its key and payload, with the bookkeeping of the Raft core and the log. */
+    private static final int OVERHEAD_BYTES = 256;
+
     final Entry entry;
-    final ByteString bytes;
+    /** Null while evicted. */
+    private @Nullable ByteString bytes;
     /** Null when the entry only begins a term. */
     final @Nullable Key key;
 
     /** It gives a deleted key back to its quorums. */
     final boolean isRelease;
 
-    /** Null also when the copy of the partition has it. */
+    /** It writes a value: it is neither a delete nor the beginning of a term. */
+    final boolean hasValue;
+
+    /** Null also while evicted, and when the copy of the partition has it. */
     @Nullable KeyRecord record;
+    /** Stands in for the record while it is evicted. */
+    private @Nullable RecordMeta evictedMeta;
     /** The entry before it with the same key that is not in the copy yet either. */
     @Nullable HeldEntry older;
 
@@ -39,7 +50,7 @@ final class HeldEntry {
     boolean stored;
 
     /** The record as the copy keeps it: a part of {@link #bytes}, because many entries wait in memory. */
-    private final ByteString encoded;
+    private ByteString encoded;
 
     private HeldEntry(
             Entry entry, ByteString bytes, @Nullable Key key, @Nullable KeyRecord record, ByteString encoded) {
@@ -48,6 +59,7 @@ final class HeldEntry {
         this.key = key;
         this.record = record;
         this.isRelease = record != null && record.generation() == KeyRecord.RELEASED;
+        this.hasValue = record != null && record.valueBytes() > 0;
         this.encoded = encoded;
     }
 
@@ -104,6 +116,65 @@ final class HeldEntry {
                 ? new HeldEntry(new Entry(term, 0), bytes, null, null, ByteString.EMPTY)
                 : new HeldEntry(
                         new Entry(term, bytes.size()), bytes, Received.key(key), Received.record(record), record);
+    }
+
+    /** Decodes an entry of the log without keeping its payload; null if the bytes are no entry. */
+    static @Nullable HeldEntry summarize(byte[] bytes) {
+        try {
+            HeldEntry entry = decode(UnsafeByteOperations.unsafeWrap(bytes));
+            entry.evict();
+            return entry;
+        } catch (UnreadableException damaged) {
+            return null;
+        }
+    }
+
+    boolean isEvicted() {
+        return bytes == null;
+    }
+
+    /** Only while it is not evicted. */
+    ByteString bytes() {
+        return Objects.requireNonNull(bytes, "the entry is evicted");
+    }
+
+    /** Null when the entry has no key, or the copy of the partition has its record. */
+    @Nullable RecordMeta meta() {
+        return record != null ? record.meta() : evictedMeta;
+    }
+
+    /** The entry that begins a term has no payload to evict. */
+    void evict() {
+        if (key != null) {
+            evictedMeta = meta();
+            record = null;
+            bytes = null;
+            encoded = ByteString.EMPTY;
+        }
+    }
+
+    /** @param loaded the same entry, read back from the log */
+    void restore(HeldEntry loaded) {
+        bytes = loaded.bytes;
+        encoded = loaded.encoded;
+        record = stored ? null : loaded.record;
+        evictedMeta = null;
+    }
+
+    void markStored() {
+        stored = true;
+        older = null;
+        record = null;
+        evictedMeta = null;
+    }
+
+    /** Heap that the payload takes now: the encoded entry, and the decoded record as long as that is needed. */
+    long payloadBytes() {
+        return (bytes == null ? 0L : entry.bytes()) + (record == null ? 0 : entry.bytes());
+    }
+
+    long metadataBytes() {
+        return OVERHEAD_BYTES + (key == null ? 0 : key.bytes().length);
     }
 
     /** The record as the copy keeps it. */

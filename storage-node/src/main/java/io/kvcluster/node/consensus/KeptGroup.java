@@ -1,8 +1,6 @@
 package io.kvcluster.node.consensus;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.proto.raft.GroupState;
@@ -11,7 +9,7 @@ import io.kvcluster.raft.Message;
 import io.kvcluster.raft.Place;
 import io.kvcluster.raft.Stored;
 import io.kvcluster.raft.Term;
-import java.util.ArrayList;
+import io.kvcluster.raft.VoterHistory;
 import java.util.List;
 
 /** What the disk has of a group when this replica takes part in it again. */
@@ -21,26 +19,21 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
 
     static final KeptGroup NOTHING = new KeptGroup(Stored.NOTHING, GroupState.getDefaultInstance(), List.of());
 
-    static KeptGroup of(RaftLog.Kept kept) throws UnreadableException {
+    /** With the entries up to the first damaged one. */
+    static KeptGroup of(RaftLog.Kept<HeldEntry> kept) throws UnreadableException {
         byte[] bytes = kept.state();
         if (bytes == null) {
             return NOTHING;
         }
         try {
-            GroupState state = GroupState.parseFrom(bytes);
-            List<HeldEntry> entries = new ArrayList<>();
-            for (byte[] entry : kept.entries()) {
-                ByteString read = UnsafeByteOperations.unsafeWrap(entry);
-                entries.add(HeldEntry.decode(read));
-            }
-            return new KeptGroup(stored(state, entries), state, entries);
+            return of(GroupState.parseFrom(bytes), kept.entries());
         } catch (InvalidProtocolBufferException bad) {
             throw new UnreadableException("the state of a group: " + bad.getMessage(), bad);
         }
     }
 
     /** The ring under which it was last written; without any, no copy was begun later. */
-    static long ring(RaftLog.Kept kept) {
+    static long ring(RaftLog.Kept<HeldEntry> kept) {
         byte[] bytes = kept.state();
         try {
             return bytes == null
@@ -51,15 +44,26 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
         }
     }
 
-    private static Stored stored(GroupState state, List<HeldEntry> entries) {
+    private static KeptGroup of(GroupState state, List<HeldEntry> entries) {
         Place start = GroupCodec.decode(state.getStart());
-        return new Stored(
+        Stored stored = new Stored(
                 GroupCodec.decode(state.getTerm()),
                 state.getVote().isEmpty() ? null : state.getVote(),
                 GroupCodec.decode(state.getReplica()),
+                history(state),
                 start,
                 entries.stream().map(entry -> entry.entry).toList(),
                 start.index());
+        return new KeptGroup(stored, state, entries);
+    }
+
+    private static VoterHistory history(GroupState state) {
+        return new VoterHistory(
+                state.getLossEpoch(),
+                state.hasHeldUpTo() ? GroupCodec.decode(state.getHeldUpTo()) : null,
+                state.hasLastVoteForOther()
+                        ? GroupCodec.decode(state.getLastVoteForOther())
+                        : GroupCodec.decode(state.getTerm()));
     }
 
     /** @param released as of {@link #released} */
@@ -68,7 +72,13 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
                 .setTerm(GroupCodec.encode(persist.term()))
                 .setReplica(GroupCodec.encode(persist.replica()))
                 .setStart(GroupCodec.encode(persist.start()))
-                .setReleased(released);
+                .setReleased(released)
+                .setLossEpoch(persist.history().lossEpoch())
+                .setLastVoteForOther(GroupCodec.encode(persist.history().lastVoteForOther()));
+        Place held = persist.history().heldUpTo();
+        if (held != null) {
+            state.setHeldUpTo(GroupCodec.encode(held));
+        }
         if (persist.vote() != null) {
             state.setVote(persist.vote());
         }
@@ -83,26 +93,65 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
         return state.getReleased();
     }
 
-    /** It is known already that this replica lost records. */
-    boolean isBlank() {
-        return !state.equals(GroupState.getDefaultInstance())
-                && !state.getReplica().getWhole();
+    /**
+     * Of a replica that lost entries but has its term, its vote and its records. It knows how far its log reached, so its vote still proves that
+     * a candidate with such a log is up to date.
+     *
+     * @param found from which this was made
+     * @param epoch of the ring in use
+     */
+    KeptGroup withDamagedEntries(RaftLog.Kept<HeldEntry> found, long epoch) {
+        GroupState.Builder next =
+                incomplete(state.toBuilder(), state.getReplica().getLife() + 1, epoch);
+        Place before = stored.history().heldUpTo();
+        if (state.getReplica().getWhole() || before != null) {
+            HeldEntry last = found.lastEntry();
+            Place held = new Place(found.last(), last == null ? stored.term() : last.entry.term());
+            next.setHeldUpTo(GroupCodec.encode(before == null || held.isUpToDateWith(before) ? held : before));
+        }
+        // Entries before a release must not be applied again without it.
+        if (released() > last()) {
+            return of(
+                    next.setStart(GroupCodec.encode(Place.START))
+                            .clearReleased()
+                            .build(),
+                    List.of());
+        }
+        return of(next.build(), entries);
     }
 
     /**
-     * Of a replica that lost records, entries or its state: it does not stand until it holds again all that it may have lost.
+     * Of a replica that may have lost anything, also its latest state. Term and life are derived from the time as well, because an older state
+     * may be all that is left of an earlier loss.
      *
-     * @param ring in which it may have voted since this was written
+     * @param groupEpoch of the group's members: it may have voted under that ring since this was written
+     * @param epoch of the ring in use
      */
-    KeptGroup blank(long ring) {
-        Term before = GroupCodec.decode(state.getTerm());
-        Term term = new Term(Math.max(before.ring(), ring), before.election() + LOST_ELECTIONS);
-        Message.Replica replica = new Message.Replica(state.getReplica().getLife() + 1, false);
-        GroupState blank = GroupState.newBuilder()
+    KeptGroup withUnknownLoss(long groupEpoch, long epoch, long nowMillis) {
+        Term term = new Term(
+                Math.max(stored.term().ring(), groupEpoch),
+                Math.max(stored.term().election() + LOST_ELECTIONS, nowMillis));
+        GroupState.Builder next = GroupState.newBuilder()
                 .setTerm(GroupCodec.encode(term))
-                .setReplica(GroupCodec.encode(replica))
-                .setStart(GroupCodec.encode(Place.START))
-                .build();
-        return new KeptGroup(stored(blank, List.of()), blank, List.of());
+                .setLastVoteForOther(GroupCodec.encode(term))
+                .setStart(GroupCodec.encode(Place.START));
+        return of(
+                incomplete(next, Math.max(state.getReplica().getLife() + 1, nowMillis), epoch)
+                        .build(),
+                List.of());
+    }
+
+    private static GroupState.Builder incomplete(GroupState.Builder state, long life, long epoch) {
+        return state.setReplica(GroupCodec.encode(new Message.Replica(life, false)))
+                .setLossEpoch(epoch);
+    }
+
+    private long last() {
+        return stored.start().index() + entries.size();
+    }
+
+    /** Replaces what the log holds of the group by this. */
+    RaftLog.Write toWrite() {
+        return new RaftLog.Write(state.toByteArray(), stored.start().index(), last(), List.of());
     }
 }

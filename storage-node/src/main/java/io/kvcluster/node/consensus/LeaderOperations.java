@@ -42,7 +42,9 @@ final class LeaderOperations {
     private final Supplier<Ring> rings;
     private final Supplier<ConflictPolicy> policies;
     /** Keys that are being taken over, and what waits for that. */
-    private final Map<Key, List<Runnable>> takenOver = new HashMap<>();
+    private final Map<Key, List<Waiter>> takenOver = new HashMap<>();
+
+    private record Waiter(Answer answer, Runnable again) {}
 
     LeaderOperations(
             GroupTies ties, Group group, int partition, Supplier<Ring> rings, Supplier<ConflictPolicy> policies) {
@@ -60,12 +62,11 @@ final class LeaderOperations {
     }
 
     private void tryWrite(Write write, Answer answer) {
-        RecordMeta current = owned(write.key(), answer, () -> tryWrite(write, answer));
-        if (current == null) {
+        if (!mayServe(answer) || isRefused(answer, group.writeObstacle(write.value() != null))) {
             return;
         }
-        if (write.value() != null && group.isShortOfSpace()) {
-            answer.refused(Unserved.DISK_FULL);
+        RecordMeta current = owned(write.key(), answer, () -> tryWrite(write, answer));
+        if (current == null) {
             return;
         }
         Condition condition = write.condition();
@@ -86,8 +87,36 @@ final class LeaderOperations {
         }
     }
 
+    /** False if the operation is over: its deadline has passed, or it has been refused now. */
+    private boolean mayServe(Answer answer) {
+        if (answer.isAbandoned()) {
+            return false;
+        }
+        if (!group.leads()) {
+            return !isRefused(answer, Unserved.NOT_THE_LEADER);
+        }
+        return !isRefused(answer, group.isRecovering() ? Unserved.CANNOT_SAY : null);
+    }
+
+    private static boolean isRefused(Answer answer, @Nullable Unserved obstacle) {
+        if (obstacle != null) {
+            answer.refused(obstacle);
+        }
+        return obstacle != null;
+    }
+
+    private static Unserved unserved(Effect.Refused.Why why) {
+        return why == Effect.Refused.Why.OVERLOADED ? Unserved.OVERLOADED : Unserved.NOT_THE_LEADER;
+    }
+
     private void propose(Key key, KeyRecord record, Answer answer, Runnable committed) {
+        answer.proposed();
         Effect.Refused.Why why = group.propose(key, record, new Proposal() {
+            @Override
+            public boolean isAbandoned() {
+                return answer.isAbandoned();
+            }
+
             @Override
             public void committed() {
                 committed.run();
@@ -104,7 +133,7 @@ final class LeaderOperations {
             }
         });
         if (why != null) {
-            answer.refused(why == Effect.Refused.Why.OVERLOADED ? Unserved.OVERLOADED : Unserved.NOT_THE_LEADER);
+            answer.refused(unserved(why));
         }
     }
 
@@ -119,7 +148,7 @@ final class LeaderOperations {
         }
         whenConfirmed(
                 answer,
-                () -> whenAdopted(write.key(), () -> tryWrite(write, answer), () -> {
+                () -> whenAdopted(write.key(), answer, () -> tryWrite(write, answer), () -> {
                     HeldEntry entry = group.newestCommitted(write.key());
                     KeyRecord committed = entry == null ? null : entry.record;
                     Held held = committed == null ? group.copy().known(write.key()) : new Held(committed.meta(), null);
@@ -130,7 +159,9 @@ final class LeaderOperations {
                     RecordMeta meta = held.meta();
                     long version = meta == null ? 0 : version(meta);
                     if (condition.holds(version)) {
-                        afterLatest(write.key(), () -> tryWrite(write, answer)); // it made the difference
+                        afterLatest(write.key(), answer, () -> tryWrite(write, answer)); // it made the difference
+                    } else if (meta != null && isExpired(meta)) {
+                        deleteExpired(write.key(), meta, answer, () -> tryWrite(write, answer));
                     } else {
                         answer.mismatch(version);
                     }
@@ -138,9 +169,9 @@ final class LeaderOperations {
     }
 
     /** Runs when it is known what became of the latest write of the key. */
-    private void afterLatest(Key key, Runnable then) {
+    private void afterLatest(Key key, Answer answer, Runnable then) {
         HeldEntry latest = group.newest(key);
-        group.whenCommitted(latest == null ? 0 : latest.index, () -> group.run(then));
+        group.whenCommitted(latest == null ? 0 : latest.index, answer::isAbandoned, () -> group.run(then));
     }
 
     private void whenStampsAreReady(RecordMeta current, Runnable then) {
@@ -153,7 +184,7 @@ final class LeaderOperations {
      * @param again runs when it is
      * @param now runs when it was before
      */
-    private void whenAdopted(Key key, Runnable again, Runnable now) {
+    private void whenAdopted(Key key, Answer answer, Runnable again, Runnable now) {
         HeldEntry latest = group.newest(key);
         if (!ties.keeps(GroupRule.READ_AFTER_THE_TAKE_OVER)
                 || latest == null
@@ -161,7 +192,7 @@ final class LeaderOperations {
                 || isOwnedInCopy(key)) {
             now.run();
         } else {
-            group.whenCommitted(latest.index, again);
+            group.whenCommitted(latest.index, answer::isAbandoned, () -> group.run(again));
         }
     }
 
@@ -189,12 +220,33 @@ final class LeaderOperations {
         group.run(() -> tryRead(key, answer));
     }
 
+    void confirmLeadership(Consumer<Boolean> then) {
+        group.run(() -> {
+            if (!group.leads() || group.isRecovering() || group.readObstacle() != null) {
+                then.accept(false);
+                return;
+            }
+            group.read(new ReadPoint() {
+                @Override
+                public void reached() {
+                    then.accept(true);
+                }
+
+                @Override
+                public void lost() {
+                    then.accept(false);
+                }
+            });
+        });
+    }
+
     private void tryRead(Key key, Answer answer) {
-        if (owned(key, answer, () -> tryRead(key, answer)) != null) {
+        if (mayServe(answer) && owned(key, answer, () -> tryRead(key, answer)) != null) {
             whenConfirmed(
                     answer,
                     () -> whenAdopted(
                             key,
+                            answer,
                             () -> tryRead(key, answer),
                             () -> committed(key, answer, record -> answer(key, record, answer))));
         }
@@ -227,30 +279,52 @@ final class LeaderOperations {
         });
     }
 
-    /** What has expired is deleted first: a later leader, whose clock may be behind, must not find it alive. */
     private void answer(Key key, @Nullable KeyRecord record, Answer answer) {
-        long now = group.copy().now();
-        if (record != null && record.meta().expiredBy(Hlc.millis(now)) != 0) {
-            RecordMeta current = owned(key, answer, () -> tryRead(key, answer));
-            if (current == null) {
-                return;
-            }
-            if (!current.equals(record.meta())) {
-                afterLatest(key, () -> tryRead(key, answer)); // a later write is on its way
+        long nowMillis = Hlc.millis(group.copy().now());
+        if (record != null && record.meta().expiredBy(nowMillis) != 0) {
+            deleteExpired(key, record.meta(), answer, () -> tryRead(key, answer));
+        } else {
+            answer.read(record, nowMillis);
+        }
+    }
+
+    private boolean isExpired(RecordMeta meta) {
+        return meta.expiredBy(Hlc.millis(group.copy().now())) != 0;
+    }
+
+    /**
+     * <b>Must</b>: no response reveals that a value has expired before its deletion is committed. A later leader, whose clock may be behind,
+     * would find it alive.
+     *
+     * @param again repeats the operation afterwards
+     */
+    private void deleteExpired(Key key, RecordMeta expired, Answer answer, Runnable again) {
+        RecordMeta current = owned(key, answer, again);
+        if (current == null) {
+            return;
+        }
+        if (current.equals(expired)) {
+            if (isRefused(answer, group.writeObstacle(false))) {
                 return;
             }
             Optional<KeyRecord> deleted = group.copy().written(current, null, 0);
-            if (deleted.isPresent()) {
-                propose(key, deleted.get(), answer, () -> answer.read(deleted.get(), Hlc.millis(now)));
-            } else {
-                whenStampsAreReady(current, () -> read(key, answer));
+            if (deleted.isEmpty()) {
+                whenStampsAreReady(current, () -> group.run(again));
+                return;
             }
-            return;
+            Effect.Refused.Why why = group.propose(key, deleted.get(), NOBODY_WAITS);
+            if (why != null) {
+                answer.refused(unserved(why));
+                return;
+            }
         }
-        answer.read(record, Hlc.millis(now));
+        afterLatest(key, answer, again);
     }
 
     private void whenConfirmed(Answer answer, Runnable then) {
+        if (isRefused(answer, group.readObstacle())) {
+            return;
+        }
         group.read(new ReadPoint() {
             @Override
             public void reached() {
@@ -273,9 +347,9 @@ final class LeaderOperations {
             return null;
         }
         HeldEntry entry = ties.keeps(GroupRule.JUDGE_BY_THE_WHOLE_LOG) ? group.newest(key) : group.newestCommitted(key);
-        if (entry != null && entry.record != null) {
+        if (entry != null) {
             if (!entry.isRelease || isOnlyWriter()) {
-                return entry.record.meta();
+                return entry.meta();
             }
             group.storedUpTo(); // soon: it is of the quorums when the copies say so
             ties.loop().after(LOOK_AGAIN_NANOS, () -> group.run(again));
@@ -292,12 +366,12 @@ final class LeaderOperations {
             return meta;
         }
         if (meta == null && isOnlyWriter()) {
-            return NOTHING_WRITTEN;
+            return isRefused(answer, group.copy().damaged() ? Unserved.CANNOT_SAY : null) ? null : NOTHING_WRITTEN;
         }
         if (!policies.get().equals(ConflictPolicy.LAST_WRITER_WINS)) {
             answer.refused(Unserved.NEEDS_LAST_WRITER_WINS);
         } else {
-            takeOver(key, again);
+            takeOver(key, meta == null ? 0 : meta.valueBytes(), new Waiter(answer, again));
         }
         return null;
     }
@@ -321,6 +395,7 @@ final class LeaderOperations {
         group.run(() -> {
             Held held = group.copy().known(key);
             boolean may = group.leads()
+                    && group.writeObstacle(false) == null
                     && group.newest(key) == null
                     && !takenOver.containsKey(key)
                     && policies.get().equals(ConflictPolicy.LAST_WRITER_WINS);
@@ -336,36 +411,67 @@ final class LeaderOperations {
         });
     }
 
-    private void takeOver(Key key, Runnable then) {
-        List<Runnable> waiting = takenOver.get(key);
+    /** @param valueBytes of the key in the copy here, as an estimate of what the replicas will send */
+    private void takeOver(Key key, long valueBytes, Waiter waiter) {
+        List<Waiter> waiting = takenOver.get(key);
         if (waiting != null) {
-            waiting.add(then);
+            waiting.add(waiter);
             return;
         }
-        takenOver.put(key, new ArrayList<>(List.of(then)));
-        new TakeOver(ties, group, rings.get(), partition, isOnlyWriter(), key, new TakeOver.Listener() {
-                    @Override
-                    public void fenced(KeyRecord merged) {
-                        Optional<KeyRecord> adopted = adopted(merged);
-                        if (adopted.isEmpty()) {
-                            whenStampsAreReady(merged.meta(), () -> group.run(() -> goOn(key)));
-                            return;
-                        }
-                        group.propose(key, adopted.get(), new Proposal() {
-                            @Override
-                            public void committed() {
-                                ties.events().tookOver(partition);
-                            }
-                        });
-                        goOn(key);
-                    }
+        Ring ring = rings.get();
+        TakeOver takeOver = new TakeOver(ties, group, ring, partition, isOnlyWriter(), key, new Adoption(key));
+        long bytes = valueBytes * ring.holders(partition).size();
+        if (isRefused(waiter.answer(), group.writeObstacle(false))
+                || isRefused(waiter.answer(), bytes > 0 && !ties.memory().admitsValues() ? Unserved.OVERLOADED : null)
+                || isRefused(waiter.answer(), takeOver.isPossible() ? null : Unserved.TOO_FEW_REPLICAS)) {
+            return;
+        }
+        takenOver.put(key, new ArrayList<>(List.of(waiter)));
+        takeOver.start(bytes);
+    }
 
-                    @Override
-                    public void outdated() {
-                        ties.loop().after(LOOK_AGAIN_NANOS, () -> goOn(key));
-                    }
-                })
-                .start();
+    /** Proposes the first entry of a key once its replicas are fenced. */
+    private final class Adoption implements TakeOver.Listener {
+        private final Key key;
+
+        Adoption(Key key) {
+            this.key = key;
+        }
+
+        @Override
+        public boolean isWanted() {
+            List<Waiter> waiting = takenOver.get(key);
+            if (waiting == null) {
+                return false;
+            }
+            waiting.removeIf(waiter -> waiter.answer().isAbandoned());
+            return !waiting.isEmpty();
+        }
+
+        @Override
+        public void fenced(KeyRecord merged) {
+            Optional<KeyRecord> adopted = adopted(merged);
+            if (adopted.isEmpty()) {
+                whenStampsAreReady(merged.meta(), () -> group.run(() -> goOn(key)));
+                return;
+            }
+            Effect.Refused.Why why = group.propose(key, adopted.get(), new Proposal() {
+                @Override
+                public void committed() {
+                    ties.events().tookOver(partition);
+                }
+            });
+            if (why == null) {
+                goOn(key);
+            } else {
+                outdated();
+            }
+        }
+
+        @Override
+        public void outdated() {
+            ties.loop().after(LOOK_AGAIN_NANOS, () -> goOn(key));
+        }
     }
 
     /** Nothing gets a stamp too: without one, what some store kept of it would beat a write of years later. Empty while no stamp may be given. */
@@ -377,9 +483,9 @@ final class LeaderOperations {
 
     /** All that waits looks again, after this task. */
     private void goOn(Key key) {
-        List<Runnable> waiting = takenOver.remove(key);
+        List<Waiter> waiting = takenOver.remove(key);
         if (waiting != null) {
-            waiting.forEach(group::run);
+            waiting.forEach(waiter -> group.run(waiter.again()));
         }
     }
 }

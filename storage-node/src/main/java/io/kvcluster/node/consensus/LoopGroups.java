@@ -9,9 +9,12 @@ import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.node.replica.GroupSide;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.raft.RaftLog;
+import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
+import io.kvcluster.raft.Event;
 import io.kvcluster.raft.Members;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
@@ -21,8 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,9 +39,11 @@ import org.slf4j.LoggerFactory;
  */
 final class LoopGroups {
     private static final Logger LOG = LoggerFactory.getLogger(LoopGroups.class);
-    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(GroupSettings.TICK_MILLIS);
     private static final int TICKS_BETWEEN_LOOKS = 20;
     private static final int TICKS_FOR_A_SUCCESSOR = 5;
+    private static final int TICKS_BETWEEN_REPORTS = 5;
+    private static final long SHRINK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final int number;
@@ -54,6 +61,13 @@ final class LoopGroups {
     /** Partitions of which the disk has not told yet what it has of their groups. */
     private final Set<Integer> unknown = new HashSet<>();
 
+    /** Partitions that were damaged when the node started: they may have lost every trace of their groups. */
+    private final Set<Integer> damagedAtStart = new TreeSet<>();
+
+    private volatile Groups.Health health = Groups.Health.GOOD;
+    private volatile long memoryUsed;
+    private Set<String> fullDisks = Set.of();
+    private long shrunkNanos;
     private int ticks;
     private boolean stopped;
     private @Nullable Runnable whenHandedOver;
@@ -80,6 +94,14 @@ final class LoopGroups {
     // --- time
 
     void start() {
+        shrunkNanos = ties.clock().nanos();
+        for (int partition = number;
+                partition < setup.replicas().size();
+                partition += setup.loops().size()) {
+            if (setup.replicas().get(partition).group().damaged()) {
+                damagedAtStart.add(partition);
+            }
+        }
         tick();
     }
 
@@ -121,6 +143,8 @@ final class LoopGroups {
             }
             hosted.group().tick();
         }
+        followFullDisks();
+        relieveMemory();
         Runnable done = whenHandedOver;
         if (done != null) {
             lookWhetherHandedOver(done);
@@ -129,11 +153,65 @@ final class LoopGroups {
             lookForFences();
             openLed();
             release();
-            groups.values().forEach(hosted -> hosted.group().wakeOthers());
-            groups.values().stream()
-                    .map(Hosted::group)
-                    .filter(Group::isShortOfSpace)
-                    .forEach(Group::transfer);
+            openDamaged();
+            groups.values().forEach(hosted -> hosted.group().maintain());
+        }
+        if (ticks % TICKS_BETWEEN_REPORTS == 0) {
+            memoryUsed = ties.memory().used();
+            health = new Groups.Health(
+                    partitions(Group::isLeaderless),
+                    partitions(group -> !group.isWhole()),
+                    partitions(Group::isStalled),
+                    !groups.isEmpty());
+        }
+    }
+
+    private List<Integer> partitions(Predicate<Group> selected) {
+        return groups.entrySet().stream()
+                .filter(each -> selected.test(each.getValue().group()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** As of the last few ticks. Any thread. */
+    Groups.Health health() {
+        return health;
+    }
+
+    /** As {@link #health}. */
+    long memoryUsed() {
+        return memoryUsed;
+    }
+
+    private void followFullDisks() {
+        if (followed == null || groups.isEmpty()) {
+            return;
+        }
+        Set<String> full = followed.members().stream()
+                .map(Member::getStoreId)
+                .filter(ties.peers()::isDiskFull)
+                .collect(Collectors.toUnmodifiableSet());
+        if (!full.equals(fullDisks)) {
+            fullDisks = full;
+            groups.values().forEach(hosted -> hosted.group().disksFull(full));
+        }
+    }
+
+    /** With each tick, and between ticks when operations or entries arrive. */
+    private void relieveMemory() {
+        RaftMemory memory = ties.memory();
+        if (memory.isUnderPressure() && ties.clock().nanos() - shrunkNanos >= SHRINK_EVERY_NANOS) {
+            shrunkNanos = ties.clock().nanos();
+            Event.Lacking lacking = memory.hasTooManyEntries() ? Event.Lacking.ANYBODY : Event.Lacking.THE_SILENT;
+            groups.values().forEach(hosted -> hosted.group().shrink(lacking));
+        }
+        ties.loader().resume();
+    }
+
+    /** Once this node is known to use Raft, a damaged partition counts as one whose group lost data, also if no trace of the group is left. */
+    private void openDamaged() {
+        if (capable.hasBegun()) {
+            List.copyOf(damagedAtStart).forEach(partition -> open(partition, true));
         }
     }
 
@@ -185,7 +263,7 @@ final class LoopGroups {
             return;
         }
         for (Map.Entry<Integer, Hosted> each : List.copyOf(groups.entrySet())) {
-            if (each.getValue().group().lostRecords()) {
+            if (each.getValue().group().lostData()) {
                 close(each.getKey(), each.getValue());
                 open(each.getKey(), true);
             }
@@ -269,85 +347,105 @@ final class LoopGroups {
                 partition += setup.loops().size()) {
             int each = partition;
             unknown.add(each);
-            ties.log().kept(each, kept -> {
-                if (kept.state() == null && kept.whole()) {
-                    unknown.remove(each);
-                }
-                if (kept.state() != null || !kept.whole()) {
-                    open(each, true);
-                }
-            });
+            open(each, kept -> kept.state() != null || !kept.whole());
         }
     }
 
     // --- a group begins
 
-    /** What came while a group was read from the disk; it is done when that is here. */
-    private final Map<Integer, List<Runnable>> opening = new TreeMap<>();
+    /** A group that is being read from the disk. */
+    private static final class Opening {
+        /** Messages and operations that arrived meanwhile. */
+        final List<Runnable> waiting = new ArrayList<>();
+
+        Predicate<RaftLog.Kept<HeldEntry>> wanted;
+
+        Opening(Predicate<RaftLog.Kept<HeldEntry>> wanted) {
+            this.wanted = wanted;
+        }
+    }
+
+    private final Map<Integer, Opening> opening = new TreeMap<>();
 
     /** @param exists another replica takes part: there, each member knew how */
     private void with(int partition, boolean exists, Runnable then) {
         if (groups.containsKey(partition)) {
             then.run();
-        } else if (opening.containsKey(partition)) {
-            opening.get(partition).add(then);
         } else {
             open(partition, exists);
-            List<Runnable> waiting = opening.get(partition);
-            if (waiting != null) {
-                waiting.add(then);
-            } else {
+            Opening begun = opening.get(partition);
+            if (begun == null) {
                 then.run();
+            } else {
+                begun.waiting.add(then);
             }
         }
     }
 
     private void open(int partition, boolean exists) {
-        if (opening.containsKey(partition) || groups.containsKey(partition)) {
+        open(partition, kept -> exists || kept.state() != null || capable.missing() == null);
+    }
+
+    /** @param wanted decides by what the disk holds whether the group begins */
+    private void open(int partition, Predicate<RaftLog.Kept<HeldEntry>> wanted) {
+        if (groups.containsKey(partition)) {
             return;
         }
-        opening.put(partition, new ArrayList<>());
-        ties.log().kept(partition, kept -> {
+        Opening other = opening.get(partition);
+        if (other != null) {
+            other.wanted = other.wanted.or(wanted);
+            return;
+        }
+        Opening begun = new Opening(wanted);
+        opening.put(partition, begun);
+        ties.log().kept(partition, HeldEntry::summarize, kept -> {
             Ring ring = setup.rings().get();
             GroupSide copy = setup.replicas().get(partition).group();
-            boolean may = exists || kept.state() != null || capable.missing() == null;
-            if (ring != null && may && takesPart(ring, partition) && copy.judge(ring.epoch()) == null) {
-                opened(partition, kept, copy, GroupMembers.of(ring, partition));
+            if (ring == null || !takesPart(ring, partition) || copy.judge(ring.epoch()) != null) {
+                damagedAtStart.remove(partition);
+                end(partition);
+            } else if (begun.wanted.test(kept)) {
+                opened(partition, kept, copy, ring);
             } else {
                 end(partition);
             }
         });
     }
 
-    private void opened(int partition, RaftLog.Kept found, GroupSide copy, Members members) {
+    private void opened(int partition, RaftLog.Kept<HeldEntry> found, GroupSide copy, Ring ring) {
+        Members members = GroupMembers.of(ring, partition);
+        boolean unknownLoss = damagedAtStart.remove(partition) || copy.damaged() || found.stateLost();
         if (isNew(partition, found, copy)) {
             ties.log().forget(partition);
             host(partition, copy, members, KeptGroup.NOTHING);
             return;
         }
-        KeptGroup kept;
-        boolean lost = copy.suspect() || !found.whole();
+        KeptGroup kept = KeptGroup.NOTHING;
         try {
             kept = KeptGroup.of(found);
         } catch (UnreadableException bad) {
-            LOG.error("Partition {}: its group begins anew: {}", partition, bad.getMessage());
-            kept = KeptGroup.NOTHING;
-            lost = true;
+            LOG.error("Partition {}: the Raft state is unreadable: {}", partition, bad.getMessage());
+            unknownLoss = true;
         }
-        if (!lost || (kept.isBlank() && found.whole())) {
+        if (!unknownLoss && found.whole()) {
             host(partition, copy, members, kept);
             return;
         }
-        KeptGroup blank = kept.blank(members.epoch());
-        RaftLog.Write write = new RaftLog.Write(blank.state().toByteArray(), 0, 0, List.of());
-        ties.log().write(partition, write, () -> host(partition, copy, members, blank));
+        LOG.warn("Partition {}: this replica lost Raft data and is incomplete until a leader restores it", partition);
+        KeptGroup rest = unknownLoss || found.state() == null
+                ? kept.withUnknownLoss(members.epoch(), ring.epoch(), Hlc.millis(copy.now()))
+                : kept.withDamagedEntries(found, ring.epoch());
+        ties.log().write(partition, rest.toWrite(), () -> {
+            host(partition, copy, members, rest);
+            follow(ring(), partition); // a ring may have arrived during the write
+        });
     }
 
     /**
      * A store that joins and copies the partition has promised nothing yet. What it kept of a group is of an earlier time, or went with the
      * copy that was begun since.
      */
-    private boolean isNew(int partition, RaftLog.Kept found, GroupSide copy) {
+    private boolean isNew(int partition, RaftLog.Kept<HeldEntry> found, GroupSide copy) {
         Ring ring = ring();
         return ring.copies(partition, ties.storeId()) || KeptGroup.ring(found) < copy.copyBegun();
     }
@@ -356,6 +454,9 @@ final class LoopGroups {
         capable.begin();
         ties.events().began(partition);
         Group group = new Group(ties, partition, copy, members, kept);
+        if (!fullDisks.isEmpty()) {
+            group.disksFull(fullDisks);
+        }
         LeaderOperations operations = new LeaderOperations(ties, group, partition, this::ring, setup.policies());
         groups.put(partition, new Hosted(group, operations, new Releases(copy, operations::release)));
         end(partition);
@@ -371,9 +472,9 @@ final class LoopGroups {
 
     private void end(int partition) {
         unknown.remove(partition);
-        List<Runnable> waiting = opening.remove(partition);
-        if (waiting != null) {
-            waiting.forEach(Runnable::run);
+        Opening ended = opening.remove(partition);
+        if (ended != null) {
+            ended.waiting.forEach(Runnable::run);
         }
     }
 
@@ -381,6 +482,7 @@ final class LoopGroups {
 
     void received(int partition, String from, ByteString message) {
         followRing();
+        relieveMemory();
         with(partition, true, () -> {
             Hosted hosted = groups.get(partition);
             if (hosted != null && !stopped) {
@@ -420,6 +522,15 @@ final class LoopGroups {
         }
     }
 
+    void confirmLeadership(int partition, Consumer<Boolean> then) {
+        Hosted hosted = groups.get(partition);
+        if (hosted == null || stopped) {
+            then.accept(false);
+        } else {
+            hosted.operations().confirmLeadership(then);
+        }
+    }
+
     @Nullable String leader(int partition) {
         Hosted hosted = groups.get(partition);
         return hosted == null ? null : hosted.group().leader();
@@ -435,6 +546,7 @@ final class LoopGroups {
 
     private void led(int partition, Answer answer, Consumer<Hosted> then) {
         asked = true;
+        relieveMemory();
         with(partition, false, () -> {
             Hosted hosted = groups.get(partition);
             if (hosted == null || stopped) {
@@ -443,7 +555,7 @@ final class LoopGroups {
                 then.accept(hosted);
             } else {
                 hosted.group().wanted();
-                answer.refused(Unserved.NOT_THE_LEADER);
+                answer.refused(hosted.group().lacksVoters() ? Unserved.NO_QUORUM : Unserved.NOT_THE_LEADER);
             }
         });
     }

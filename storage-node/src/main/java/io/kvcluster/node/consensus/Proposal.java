@@ -9,4 +9,9 @@ interface Proposal {
 
     /** This replica hears no more of it. */
     default void unknown() {}
+
+    /** Its client has stopped waiting. */
+    default boolean isAbandoned() {
+        return false;
+    }
 }

@@ -24,6 +24,15 @@ final class Proposals {
         waiting.put(index, new Proposed(entry, proposal));
     }
 
+    boolean isWaiting(long index) {
+        return waiting.containsKey(index);
+    }
+
+    /** Forgets proposals whose clients have stopped waiting: they hold the values in memory. */
+    void dropAbandoned() {
+        waiting.values().removeIf(proposed -> proposed.proposal().isAbandoned());
+    }
+
     /** The core refused it. */
     void withdraw(long index) {
         waiting.remove(index);

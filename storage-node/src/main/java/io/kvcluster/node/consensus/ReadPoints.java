@@ -5,11 +5,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** Who waits for a group: reads until the core confirms them, then until what they have to show is committed here. */
 final class ReadPoints {
+    private record Waiter(BooleanSupplier abandoned, Runnable then) {}
+
     private final Map<Long, ReadPoint> asked = new HashMap<>();
-    private final TreeMap<Long, List<Runnable>> behind = new TreeMap<>();
+    private final TreeMap<Long, List<Waiter>> behind = new TreeMap<>();
     private long tokens;
 
     /** Its token for the core. */
@@ -28,16 +31,28 @@ final class ReadPoints {
     }
 
     void await(long index, long applied, Runnable then) {
+        await(index, applied, () -> false, then);
+    }
+
+    /** @param abandoned whether the client has stopped waiting */
+    void await(long index, long applied, BooleanSupplier abandoned, Runnable then) {
         if (index <= applied) {
             then.run();
         } else {
-            behind.computeIfAbsent(index, absent -> new ArrayList<>()).add(then);
+            behind.computeIfAbsent(index, absent -> new ArrayList<>()).add(new Waiter(abandoned, then));
         }
+    }
+
+    void dropAbandoned() {
+        behind.values()
+                .forEach(
+                        waiters -> waiters.removeIf(waiter -> waiter.abandoned().getAsBoolean()));
+        behind.values().removeIf(List::isEmpty);
     }
 
     void applied(long upTo) {
         while (!behind.isEmpty() && behind.firstKey() <= upTo) {
-            behind.pollFirstEntry().getValue().forEach(Runnable::run);
+            behind.pollFirstEntry().getValue().forEach(waiter -> waiter.then().run());
         }
     }
 

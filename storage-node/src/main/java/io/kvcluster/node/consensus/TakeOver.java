@@ -15,11 +15,13 @@ import io.kvcluster.proto.peer.FenceRequest;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.raft.Term;
+import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * The leader takes a key over from its quorums: it fences enough replicas, each of which answers with what it holds and takes nothing of a
@@ -43,8 +45,12 @@ final class TakeOver {
 
     private KeyRecord merged = KeyRecord.EMPTY;
     private boolean over;
+    private long reservedBytes;
 
     interface Listener {
+        /** An operation still waits for the key. */
+        boolean isWanted();
+
         /** Nothing but the group writes the key any more. @param merged all that any quorum acknowledged */
         void fenced(KeyRecord merged);
 
@@ -64,7 +70,15 @@ final class TakeOver {
         this.listener = listener;
     }
 
-    void start() {
+    /** Enough replicas are up to finish. A fence blocks the key at the quorum levels, so none is made otherwise. */
+    boolean isPossible() {
+        return isEnough(ties.peers()::isUp);
+    }
+
+    /** @param bytes of memory to reserve for the replicas' records */
+    void start(long bytes) {
+        reservedBytes = bytes;
+        ties.memory().charge(bytes, 0);
         group.copy().hold(key, this);
         ring.holders(partition).stream().filter(this::isAsked).forEach(this::ask);
     }
@@ -138,6 +152,9 @@ final class TakeOver {
     }
 
     private void answered(Member member, byte[] encoded, boolean isFenced) {
+        if (!isCurrent()) {
+            return; // also if the group is closed, and runs no more tasks
+        }
         group.run(() -> {
             if (!isCurrent()) {
                 return;
@@ -159,7 +176,7 @@ final class TakeOver {
             if (isFenced) {
                 fenced.add(member.getStoreId());
             }
-            if (ownRead && isEnough()) {
+            if (ownRead && isEnough(fenced::contains)) {
                 end(() -> listener.fenced(merged));
             }
         });
@@ -167,47 +184,44 @@ final class TakeOver {
 
     private void end(Runnable then) {
         over = true;
+        ties.memory().charge(-reservedBytes, 0);
         then.run();
         group.copy().letGo(key, this);
     }
 
     private boolean isCurrent() {
         boolean sameTerm = group.term().equals(term) || !ties.keeps(GroupRule.TAKE_OVER_IN_ONE_TERM);
-        if (!over && !(group.leads() && sameTerm)) {
+        if (!over && !(group.leads() && sameTerm && listener.isWanted())) {
             end(listener::outdated);
         }
         return !over;
     }
 
-    private boolean isEnough() {
+    private boolean isEnough(Predicate<String> chosen) {
         return byOwnCopy
-                || (isEnough(ring.replicas(partition), ring.read(partition), ring.write(partition))
-                        && isEnoughOfTarget());
-    }
-
-    private boolean isEnoughOfTarget() {
-        return !ties.keeps(GroupRule.FENCE_BOTH_SETS)
-                || isEnough(ring.target(partition), ring.targetRead(partition), ring.targetWrite(partition));
+                || (isEnough(chosen, ring.replicas(partition), ring.read(partition), ring.write(partition))
+                        && (!ties.keeps(GroupRule.FENCE_BOTH_SETS)
+                                || isEnough(
+                                        chosen,
+                                        ring.target(partition),
+                                        ring.targetRead(partition),
+                                        ring.targetWrite(partition))));
     }
 
     /**
-     * They meet each majority; and each set that acknowledged a write at level eventual, when reads at that level do too. Replicas whose disks
-     * are gone lower the number to all that are left.
+     * The chosen replicas intersect every majority and, if the quorums of level eventual overlap, each of its write quorums and read quorums.
+     * Replicas whose disks are gone lower the number to all that are left.
      */
-    private boolean isEnough(List<Member> replicas, int read, int write) {
-        int all = replicas.size();
-        int needed = all / 2 + 1;
-        if (read + write > all) {
-            needed = Math.max(needed, all - write + 1);
-        }
+    private boolean isEnough(Predicate<String> chosen, List<Member> replicas, int read, int write) {
+        int needed = Math.max(
+                replicas.size() / 2 + 1,
+                QuorumNeeds.of(replicas.size(), read, write).barrier());
         if (!ties.keeps(GroupRule.FENCE_EACH_QUORUM)) {
             needed--;
         }
         List<Member> left =
                 replicas.stream().filter(member -> !member.getDiskGone()).toList();
-        return left.stream()
-                        .filter(member -> fenced.contains(member.getStoreId()))
-                        .count()
+        return left.stream().filter(member -> chosen.test(member.getStoreId())).count()
                 >= Math.min(needed, left.size());
     }
 }

@@ -1,6 +1,7 @@
 package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.peer.AnswerListener;
@@ -59,11 +60,11 @@ final class Forward {
     private void ask(Member to) {
         execution.trace().asked(to.getName(), OperationTrace.Step.FORWARD);
         PeerMessage.Builder message =
-                Replication.message(ring, execution.trace()).setForwardRequest(Forwards.encode(execution.command()));
+                Replication.message(ring, execution.trace()).setForwardRequest(Forwards.encode(command()));
         node.peers().ask(to.getStoreId(), message, execution.loop(), execution.deadlineNanos(), new AnswerListener() {
             @Override
             public void answered(PeerMessage answer) {
-                execution.end(Forwards.decode(answer.getForwardAnswer()));
+                execution.end(atRequestedLevel(Forwards.decode(answer.getForwardAnswer())));
             }
 
             @Override
@@ -71,6 +72,28 @@ final class Forward {
                 ended(to, why);
             }
         });
+    }
+
+    /**
+     * A forwarded request at level strong is addressed to the leader, which would take the key over. A read goes as one at quorum instead, which
+     * is linearizable too and reaches the leader if the Raft group owns the key.
+     */
+    private Command command() {
+        if (execution.command() instanceof Command.Get get && execution.level() == ConsistencyLevel.STRONG) {
+            return new Command.Get(get.key(), get.request().at(ConsistencyLevel.QUORUM));
+        }
+        return execution.command();
+    }
+
+    private Outcome atRequestedLevel(Outcome outcome) {
+        if (outcome instanceof Outcome.Read read && execution.level() == ConsistencyLevel.STRONG) {
+            Outcome.Service by = read.service();
+            return new Outcome.Read(
+                    read.siblings(),
+                    read.contextToken(),
+                    new Outcome.Service(by.node(), execution.level(), by.replicas(), by.ringEpoch()));
+        }
+        return outcome;
     }
 
     private void ended(Member to, PeerFailure why) {

@@ -25,6 +25,9 @@ public interface GroupLeaders {
      */
     void whenShown(int partition, Consumer<Boolean> then);
 
+    /** Reports whether this node leads the group, confirmed after the call, and has applied every committed entry. */
+    void confirmLeadership(int partition, Consumer<Boolean> then);
+
     /** What the key is when every write that has ended before is there. Only the leader answers. */
     void read(int partition, Key key, Answer answer);
 
@@ -38,8 +41,14 @@ public interface GroupLeaders {
             long ttlMillis,
             @Nullable Condition condition) {}
 
-    /** Exactly one of these is called, once; a write whose leader lost its place may wait long. */
+    /** Receives one outcome, unless it is abandoned first. A write whose leader lost its place may wait long. */
     interface Answer {
+        /** The deadline has passed. A write that has not been proposed yet never will be. */
+        boolean isAbandoned();
+
+        /** The write is about to enter the log; until then it cannot take effect. */
+        void proposed();
+
         /** @param record null when nothing was ever written. @param decidedMillis when it was decided what has expired */
         void read(@Nullable KeyRecord record, long decidedMillis);
 
@@ -60,11 +69,15 @@ public interface GroupLeaders {
     enum Unserved {
         /** Another replica leads the group, or none does. */
         NOT_THE_LEADER,
+        /** The group has no leader, and too few voters are reachable to elect one. */
+        NO_QUORUM,
+        /** The leader reaches too few replicas to commit, or to take the key over. */
+        TOO_FEW_REPLICAS,
         /** Its index is being built, or its copy is in doubt. */
         CANNOT_SAY,
         /** Too many writes wait for the other replicas. */
         OVERLOADED,
-        /** The leader's disk takes deletes alone, and no other replica leads yet. */
+        /** The leader's disk is full, or those of so many replicas that a value cannot be committed. */
         DISK_FULL,
         /** The key may have siblings, which a group does not keep. */
         NEEDS_LAST_WRITER_WINS
@@ -90,6 +103,11 @@ public interface GroupLeaders {
         @Override
         public void whenShown(int partition, Consumer<Boolean> then) {
             then.accept(true);
+        }
+
+        @Override
+        public void confirmLeadership(int partition, Consumer<Boolean> then) {
+            then.accept(false);
         }
 
         @Override

@@ -12,7 +12,9 @@ import io.kvcluster.node.wire.Forwards;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * again until its deadline, so that a fail-over costs time and no errors. A write that may have arrived is never sent again.
  */
 final class LeaderOperation implements GroupLeaders.Answer {
+    /** Refusals that come from the leader. Any other one means that the node cannot lead now. */
+    private static final Set<Reason> LEADERS_REASONS =
+            EnumSet.of(Reason.DISK_FULL, Reason.OVERLOADED, Reason.CANNOT_SAY, Reason.NOT_ENOUGH_REPLICAS);
+
     private final Execution execution;
     private final Replication.Node node;
     private final GroupLeaders groups;
@@ -30,7 +36,8 @@ final class LeaderOperation implements GroupLeaders.Answer {
     private boolean taken;
 
     private boolean over;
-    private GroupLeaders.Unserved refusal = GroupLeaders.Unserved.NOT_THE_LEADER;
+    /** The latest refusal that says more than that no leader was found. */
+    private Outcome.@Nullable NotApplied refusal;
 
     /** @param leaderOnly the client has to ask the leader itself */
     LeaderOperation(Execution execution, Replication.Node node, GroupLeaders groups, boolean leaderOnly) {
@@ -113,13 +120,22 @@ final class LeaderOperation implements GroupLeaders.Answer {
     }
 
     private void write(byte @Nullable [] value, long ttlMillis) {
-        taken = true;
         Command command = execution.command();
         groups.write(
                 execution.partition(),
                 new GroupLeaders.Write(
                         command.key(), value, ttlMillis, command.request().condition()),
                 this);
+    }
+
+    @Override
+    public boolean isAbandoned() {
+        return over;
+    }
+
+    @Override
+    public void proposed() {
+        taken = true;
     }
 
     @Override
@@ -138,9 +154,8 @@ final class LeaderOperation implements GroupLeaders.Answer {
     private Outcome.Service service() {
         Ring ring = node.rings().current();
         int partition = execution.partition();
-        return ring.hasSingleLeader(partition)
-                ? new Outcome.Service(node.name(), execution.level(), ring.write(partition), ring.epoch())
-                : new Outcome.Service(node.name(), ConsistencyLevel.STRONG, ring.majority(partition), ring.epoch());
+        ConsistencyLevel level = ring.hasSingleLeader(partition) ? execution.level() : ConsistencyLevel.STRONG;
+        return new Outcome.Service(node.name(), level, commitQuorum(ring, partition), ring.epoch());
     }
 
     @Override
@@ -155,12 +170,40 @@ final class LeaderOperation implements GroupLeaders.Answer {
         if (over) {
             return;
         }
-        refusal = why;
-        if (execution.isForLeader() || why == GroupLeaders.Unserved.NEEDS_LAST_WRITER_WINS) {
+        if (execution.isForLeader() || why == GroupLeaders.Unserved.NO_QUORUM) {
             finish(notApplied(why));
+        } else {
+            retryOrFinish(why == GroupLeaders.Unserved.NOT_THE_LEADER ? null : notApplied(why));
+        }
+    }
+
+    /** @param why null if the node that was asked is not the leader */
+    private void retryOrFinish(Outcome.@Nullable NotApplied why) {
+        refusal = why;
+        boolean hopeless = why != null
+                && (!why.retryable()
+                        || why.reason() == Reason.NOT_ENOUGH_REPLICAS
+                        || (why.reason() == Reason.DISK_FULL && !mayFindSpace()));
+        if (why != null && hopeless) {
+            finish(why);
         } else {
             again();
         }
+    }
+
+    /** Enough replicas have free space to commit: a leader whose own disk is full transfers its leadership to one of them. */
+    private boolean mayFindSpace() {
+        Ring ring = node.rings().current();
+        int partition = execution.partition();
+        long free = ring.replicas(partition).stream()
+                .map(Member::getStoreId)
+                .filter(store -> node.peers().isUp(store) && !node.peers().isDiskFull(store))
+                .count();
+        return free >= commitQuorum(ring, partition);
+    }
+
+    private static int commitQuorum(Ring ring, int partition) {
+        return ring.hasSingleLeader(partition) ? ring.write(partition) : ring.majority(partition);
     }
 
     @Override
@@ -208,7 +251,7 @@ final class LeaderOperation implements GroupLeaders.Answer {
         if (outcome instanceof Outcome.NotApplied refused && refused.retryable()) {
             taken = false;
             if (!over) {
-                again();
+                retryOrFinish(LEADERS_REASONS.contains(refused.reason()) ? refused : null);
             }
         } else {
             finish(outcome);
@@ -242,17 +285,24 @@ final class LeaderOperation implements GroupLeaders.Answer {
                     Reason.TIMEOUT,
                     "the leader of the key's partition did not answer in time; the write may have been applied"));
         } else {
-            finish(notApplied(refusal));
+            finish(refusal == null ? notApplied(GroupLeaders.Unserved.NOT_THE_LEADER) : refusal);
         }
     }
 
-    private Outcome notApplied(GroupLeaders.Unserved why) {
+    private Outcome.NotApplied notApplied(GroupLeaders.Unserved why) {
         return switch (why) {
-            case NOT_THE_LEADER ->
+            case NOT_THE_LEADER, NO_QUORUM ->
                 new Outcome.NotApplied(
                         Reason.NO_LEADER,
                         true,
-                        "the partition of the key has no leader: a majority of its replicas has to be reached");
+                        "partition " + execution.partition()
+                                + " has no Raft leader; the Available condition of the KvCluster gives the cause");
+            case TOO_FEW_REPLICAS ->
+                new Outcome.NotApplied(
+                        Reason.NOT_ENOUGH_REPLICAS,
+                        true,
+                        "node " + node.name() + " leads partition " + execution.partition()
+                                + ", but reaches too few replicas for the quorums in spec.quorums");
             case CANNOT_SAY ->
                 new Outcome.NotApplied(
                         Reason.CANNOT_SAY,
@@ -265,8 +315,8 @@ final class LeaderOperation implements GroupLeaders.Answer {
                 new Outcome.NotApplied(
                         Reason.DISK_FULL,
                         true,
-                        "the disk of node " + node.name()
-                                + ", which leads the key's partition, is full; it takes deletes");
+                        "partition " + execution.partition()
+                                + " has too few replicas with free disk space; reads and deletes still work");
             case NEEDS_LAST_WRITER_WINS ->
                 new Outcome.NotApplied(
                         Reason.NEEDS_LAST_WRITER_WINS,

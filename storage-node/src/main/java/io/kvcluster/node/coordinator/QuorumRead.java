@@ -83,7 +83,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
     }
 
     private void notEnough() {
-        finish(replication.notEnough(quorums.asked().reads(), "answer a read at " + Levels.name(level)));
+        refuseUnlessOwned(replication.notEnough(quorums.asked().reads(), "answer a read at " + Levels.name(level)));
     }
 
     // --- 1. ask ----------------------------------------------------------------------------------------------------

@@ -59,7 +59,7 @@ final class QuorumWrite extends Operation implements StampListener {
         Quorum asked = quorums.asked();
         if (!enough(replication.upForWrites()) || (asked.question() && replication.up() < asked.questioned())) {
             int needed = asked.question() ? Math.max(asked.writes(), asked.questioned()) : asked.writes();
-            finish(replication.notEnough(needed, "acknowledge a write at " + Levels.name(level)));
+            refuseUnlessOwned(replication.notEnough(needed, "acknowledge a write at " + Levels.name(level)));
         } else if (asked.question()) {
             versions = new VersionQuery(this);
             versions.start();

@@ -45,7 +45,7 @@ final class StrongProtocol implements Protocol {
                     true,
                     "level strong is served once every member of the cluster knows it: " + missing
                             + "; quorum is the strongest level until then"));
-        } else if (ofQuorums && read && ring.coordinates(execution.partition(), node.storeId())) {
+        } else if (ofQuorums && read) {
             quorums.serve(execution, ring);
         } else {
             new LeaderOperation(execution, node, groups, false).start();

@@ -14,6 +14,7 @@ public final class LocalState implements LocalStore {
     private final ClusterIdentity identity;
     private final LongSupplier durableLsn;
     private final BooleanSupplier ready;
+    private final BooleanSupplier diskFull;
     private volatile long gaveUpTo;
     private volatile int protocolMin = 1;
 
@@ -24,12 +25,18 @@ public final class LocalState implements LocalStore {
      * @param ready whether clients are served
      */
     public LocalState(
-            String name, String address, ClusterIdentity identity, LongSupplier durableLsn, BooleanSupplier ready) {
+            String name,
+            String address,
+            ClusterIdentity identity,
+            LongSupplier durableLsn,
+            BooleanSupplier ready,
+            BooleanSupplier diskFull) {
         this.name = name;
         this.address = address;
         this.identity = identity;
         this.durableLsn = durableLsn;
         this.ready = ready;
+        this.diskFull = diskFull;
     }
 
     /**
@@ -89,5 +96,10 @@ public final class LocalState implements LocalStore {
     @Override
     public long gaveUpTo() {
         return gaveUpTo;
+    }
+
+    @Override
+    public boolean diskFull() {
+        return diskFull.getAsBoolean();
     }
 }

@@ -19,6 +19,7 @@ final class FailureDetector {
     private final PeerTable peers;
     private final Links links;
     private int checks;
+    private boolean diskFull;
     private Loop.@Nullable Timer timer;
 
     FailureDetector(PeerConfig config, PeerWiring wiring, PeerTable peers, Links links) {
@@ -55,7 +56,8 @@ final class FailureDetector {
         links.closeSilent(now);
         links.clocks().look(peers.all());
         checks = (checks + 1) % CHECKS_PER_HEARTBEAT;
-        if (checks == 0) {
+        if (checks == 0 || wiring.self().diskFull() != diskFull) {
+            diskFull = wiring.self().diskFull();
             beat();
         }
     }
@@ -91,6 +93,7 @@ final class FailureDetector {
                         .setIncarnation(self.incarnation())
                         .setReady(self.ready())
                         .setGaveUpTo(self.gaveUpTo())
+                        .setDiskFull(self.diskFull())
                         .setClockEpochMillis(wiring.clock().wallMillis()))
                 .build();
     }

@@ -289,6 +289,7 @@ final class Links {
                         wiring.clock().nanos());
                 peer.ready = heartbeat.getReady();
                 peer.gaveUpTo = Math.max(peer.gaveUpTo, heartbeat.getGaveUpTo());
+                peer.diskFull = heartbeat.getDiskFull();
                 clocks.heard(peer, heartbeat.getClockEpochMillis());
                 peer.ringEpoch = heartbeat.getRingEpoch();
                 peer.ringHash = heartbeat.getRingHash();

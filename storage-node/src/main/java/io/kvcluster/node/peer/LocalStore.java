@@ -27,6 +27,11 @@ public interface LocalStore {
     /** Serves clients. */
     boolean ready();
 
+    /** Refuses new values for lack of space. */
+    default boolean diskFull() {
+        return false;
+    }
+
     /** The newest ring epoch under which it held nothing that others wait for; see {@link Peers#gaveUpTo}. */
     long gaveUpTo();
 }

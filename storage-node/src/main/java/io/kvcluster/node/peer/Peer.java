@@ -45,6 +45,9 @@ final class Peer {
     /** See {@link Peers#gaveUpTo}. Written on the peer loop only. */
     volatile long gaveUpTo;
 
+    /** See {@link Peers#isDiskFull}. */
+    volatile boolean diskFull;
+
     /** It sent a message that could not be read since its foreground link was made. Any thread. */
     final AtomicBoolean unreadable = new AtomicBoolean();
 

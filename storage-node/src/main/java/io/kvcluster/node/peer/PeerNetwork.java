@@ -179,6 +179,14 @@ public final class PeerNetwork implements Peers {
     }
 
     @Override
+    public boolean isDiskFull(String storeId) {
+        Peer peer = peers.find(storeId);
+        return peer == null
+                ? storeId.equals(wiring.self().storeId()) && wiring.self().diskFull()
+                : peer.diskFull;
+    }
+
+    @Override
     public int protocol(String storeId) {
         Peer peer = peers.find(storeId);
         return peer == null ? 0 : peer.protocol;

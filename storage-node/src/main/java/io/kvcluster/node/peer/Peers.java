@@ -42,6 +42,11 @@ public interface Peers {
         return true;
     }
 
+    /** Whether the store, which may be this one, refuses new values for lack of space, by its last heartbeat. Any thread. */
+    default boolean isDiskFull(String storeId) {
+        return false;
+    }
+
     /** Where the store is reached now; empty while it is not linked. Any thread. */
     default String address(String storeId) {
         return "";

@@ -296,6 +296,10 @@ final class Exchange {
         if (ringChanged()) {
             return;
         }
+        if (!repairs.isComplete()) {
+            fail("a full disk refused records");
+            return;
+        }
         if (repairs.unreadable() > 0) {
             tookAll();
             return;

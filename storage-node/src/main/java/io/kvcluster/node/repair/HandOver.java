@@ -168,7 +168,9 @@ final class HandOver {
         repairs.give(lacking);
         repairs.run(
                 () -> {
-                    if (ours.upTo().isPresent()) {
+                    if (!repairs.isComplete()) {
+                        nextReceiver();
+                    } else if (ours.upTo().isPresent()) {
                         page(receiver, ours.upTo());
                     } else {
                         given++;

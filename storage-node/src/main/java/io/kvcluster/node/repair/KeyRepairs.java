@@ -3,6 +3,7 @@ package io.kvcluster.node.repair;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.Received;
 import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.node.replica.Held;
@@ -49,6 +50,9 @@ final class KeyRepairs {
     private int underWay;
     private int repaired;
     private int unreadable;
+    /** Records that a full disk refused. The others go on, because deletes are what frees space. */
+    private int refusedForSpace;
+
     private boolean sleeping;
     private boolean over = true;
     private Runnable then = () -> {};
@@ -84,6 +88,11 @@ final class KeyRepairs {
     /** Records that a suspect side could not give, because their bytes went bad. */
     int unreadable() {
         return unreadable;
+    }
+
+    /** False if a full disk refused a record: the replicas still differ. */
+    boolean isComplete() {
+        return refusedForSpace == 0;
     }
 
     /**
@@ -234,7 +243,18 @@ final class KeyRepairs {
                     }
                     ended();
                 },
-                why -> refused("no answer: " + why));
+                why -> {
+                    if (why == PeerFailure.DISK_FULL) {
+                        skip();
+                    } else {
+                        refused("no answer: " + why);
+                    }
+                });
+    }
+
+    private void skip() {
+        refusedForSpace++;
+        ended();
     }
 
     private void take(Work.Take take) {
@@ -309,7 +329,11 @@ final class KeyRepairs {
 
         @Override
         public void refused(Refusal why) {
-            KeyRepairs.this.refused("the own store " + why.reason());
+            if (why == Refusal.DISK_FULL) {
+                skip();
+            } else {
+                KeyRepairs.this.refused("the own store " + why.reason());
+            }
         }
     }
 }

@@ -342,7 +342,7 @@ final class LoopRepair {
             held++;
             ready += partition.side().treeReady() ? 1 : 0;
             suspects += partition.suspect() ? 1 : 0;
-            tombstones += partition.side().tombstones();
+            tombstones += partition.side().allTombstones();
             damaged += partition.side().corrupt().size();
             repairedUpTo = Math.min(repairedUpTo, partition.side().repairedUpTo());
             for (Pair pair : partition.pairs()) {

@@ -85,7 +85,7 @@ final class PartitionRepair {
         }
         calendar.follow(ring.holders(partition()));
         followSuspicion();
-        if (changed && proves(ring)) {
+        if (changed && (proves(ring) || changedEpoch == ring.recoveryEpoch())) {
             calendar.markAllDueNow();
         }
         if (watermark.takeUncounted(this::othersGaveUp)) {
@@ -227,7 +227,7 @@ final class PartitionRepair {
         return new PartitionReport(
                 partition(),
                 side.keys(),
-                side.tombstones(),
+                side.allTombstones(),
                 side.treeReady(),
                 side.treeReady() ? side.tree().root() : 0,
                 Hlc.millis(side.repairedUpTo()),

@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
 import io.kvcluster.node.storage.RecordStore.Lookup;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.KeyRecord;
@@ -100,6 +101,11 @@ public final class GroupSide {
         return copy.store().suspect(copy.partition());
     }
 
+    /** As {@link io.kvcluster.node.storage.RecordStore#damaged}. */
+    public boolean damaged() {
+        return copy.store().damaged(copy.partition());
+    }
+
     /** Names what is held: another number after a restart, and after records were lost or dropped. */
     public long life() {
         return life.number();
@@ -157,22 +163,25 @@ public final class GroupSide {
      */
     public void fence(Key key, long epoch, ReadListener listener) {
         changes.changeLater(
-                key, (meta, full) -> fenced(key, meta, full), new JudgedWrite(gate, epoch, new WriteListener() {
-                    @Override
-                    public void durable() {
-                        if (gate.copies()) {
-                            // What is missing here the replicas of before hold, whose quorums are fenced too.
-                            changes.whenDurable(key, () -> reads.readAnyway(key, listener));
-                        } else {
-                            read(key, listener);
-                        }
-                    }
+                key,
+                (meta, full) -> fenced(key, meta, full),
+                new JudgedWrite(gate, epoch, new WriteListener() {
+                            @Override
+                            public void durable() {
+                                if (gate.copies()) {
+                                    // What is missing here the replicas of before hold, whose quorums are fenced too.
+                                    changes.whenDurable(key, () -> reads.readAnyway(key, listener));
+                                } else {
+                                    read(key, listener);
+                                }
+                            }
 
-                    @Override
-                    public void refused(Refusal why) {
-                        listener.refused(why);
-                    }
-                }));
+                            @Override
+                            public void refused(Refusal why) {
+                                listener.refused(why);
+                            }
+                        })
+                        .with(SpacePriority.REPLACEMENT));
     }
 
     /** One that the group gave back is fenced once that is settled here: what the log repeats after a restart would end the fence. */
@@ -278,12 +287,12 @@ public final class GroupSide {
         });
     }
 
-    /** A committed record. An older one than what is held changes nothing. */
+    /** Writes a committed record, also on a full disk: it replaces its Raft entry. An older record than the stored one changes nothing. */
     public void apply(Key key, KeyRecord record, byte[] encoded, WriteListener listener) {
         changes.change(
                 key,
                 lateWrites.ofGroup(record, merging.ofIncoming(record, encoded)),
-                JudgedWrite.unjudged(gate, listener));
+                JudgedWrite.unjudged(gate, listener).with(SpacePriority.REPLACEMENT));
     }
 
     /** The time of this node's HLC. */

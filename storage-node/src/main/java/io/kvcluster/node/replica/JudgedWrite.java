@@ -1,6 +1,7 @@
 package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.KeyRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ class JudgedWrite implements WriteListener {
     private final PartitionGate gate;
     private final long epoch;
     private final WriteListener listener;
+    private SpacePriority priority = SpacePriority.NORMAL;
 
     /** Also follows the stamp; null for what was stamped elsewhere. */
     private final @Nullable StampListener stamp;
@@ -39,6 +41,16 @@ class JudgedWrite implements WriteListener {
                 return null;
             }
         };
+    }
+
+    /** Lets the write go ahead on a full disk. */
+    JudgedWrite with(SpacePriority onFullDisk) {
+        priority = onFullDisk;
+        return this;
+    }
+
+    SpacePriority priority() {
+        return priority;
     }
 
     /** Null: the ring in use lets this store take it. */

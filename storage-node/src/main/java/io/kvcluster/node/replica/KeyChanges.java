@@ -12,6 +12,7 @@ import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.SiblingMeta;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ final class KeyChanges {
     private final PartitionTree tree;
     private final Forgotten forgotten;
     private final boolean showsDurableOnly;
+    private final BiConsumer<RecordMeta, RecordMeta> replaced;
     private final Map<Key, PendingKey> pending = new HashMap<>();
     /**
      * Keys with a version that was stamped here and sent, and that this disk then refused. Others may hold it, so the contexts of
@@ -44,8 +46,17 @@ final class KeyChanges {
     /** @param oldest the smallest stamp in it that is not durable here */
     private record Owed(KeyRecord record, long oldest) {}
 
-    /** @param showsDurableOnly false in tests that see whether that is missed */
-    KeyChanges(StoredCopy copy, StampSource stamps, Forgotten forgotten, boolean showsDurableOnly) {
+    /**
+     * @param replaced receives a record and the one that durably replaced it
+     * @param showsDurableOnly false in tests that see whether that is missed
+     */
+    KeyChanges(
+            StoredCopy copy,
+            StampSource stamps,
+            Forgotten forgotten,
+            BiConsumer<RecordMeta, RecordMeta> replaced,
+            boolean showsDurableOnly) {
+        this.replaced = replaced;
         this.partition = copy.partition();
         this.store = copy.store();
         this.records = copy.records();
@@ -156,26 +167,33 @@ final class KeyChanges {
         pending.put(key, state);
         // a refusal at once (queue full) must leave the key as it was: nothing of this change is on its way
         ticket.entering = true;
-        store.append(partition, key, RecordCodec.encode(meta), append.encoded(), meta.greatestHlc(), result -> {
-            switch (result) {
-                case AppendResult.Durable _ -> {
-                    if (ticket.entering) {
-                        ticket.durableAtOnce = true;
-                    } else {
-                        settled(key, state, ticket, null);
+        store.append(
+                partition,
+                key,
+                RecordCodec.encode(meta),
+                append.encoded(),
+                meta.greatestHlc(),
+                write.priority(),
+                result -> {
+                    switch (result) {
+                        case AppendResult.Durable _ -> {
+                            if (ticket.entering) {
+                                ticket.durableAtOnce = true;
+                            } else {
+                                settled(key, state, ticket, null);
+                            }
+                        }
+                        case AppendResult.Refused refused -> {
+                            if (ticket.entering) {
+                                state.newest = previousNewest;
+                                state.last = previousLast;
+                                ticket.refusedAtOnce = refused.why();
+                            } else {
+                                settled(key, state, ticket, refused.why());
+                            }
+                        }
                     }
-                }
-                case AppendResult.Refused refused -> {
-                    if (ticket.entering) {
-                        state.newest = previousNewest;
-                        state.last = previousLast;
-                        ticket.refusedAtOnce = refused.why();
-                    } else {
-                        settled(key, state, ticket, refused.why());
-                    }
-                }
-            }
-        });
+                });
         ticket.entering = false;
         if (ticket.refusedAtOnce != null) {
             if (before == null) {
@@ -204,6 +222,9 @@ final class KeyChanges {
             }
         }
         if (refusal == null) {
+            if (state.durable != null) {
+                replaced.accept(state.durable, ticket.meta);
+            }
             tree.replaced(key, state.durable, ticket.meta);
             forgotten.seen(key, ticket.meta.context());
             state.durable = ticket.meta;

@@ -2,6 +2,7 @@ package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
+import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -74,6 +75,20 @@ final class Ownership {
                     ? Decision.Covered.COVERED
                     : change.decide(meta, full);
         };
+    }
+
+    /**
+     * Whether an owned record replaces a later write that was stamped by this store. Keeping that write would change the key outside the Raft log
+     * and break compare-and-set. Only the store that stamped it reports it, so that it is counted once.
+     */
+    static boolean discardsLaterWrite(RecordMeta before, RecordMeta after, long storeId) {
+        if (after.generation() != KeyRecord.OWNED
+                || isDecidedByGroup(before)
+                || before.siblings().isEmpty()) {
+            return false;
+        }
+        Dot written = before.siblings().getFirst().dot();
+        return written.actor().storeId() == storeId && written.hlc() > after.greatestHlc();
     }
 
     static KeyRecord withoutFence(KeyRecord record) {

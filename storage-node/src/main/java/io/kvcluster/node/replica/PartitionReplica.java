@@ -49,7 +49,16 @@ public final class PartitionReplica {
         this.stamps = stamps;
         this.records = copy.records();
         this.forgotten = new Forgotten(actor);
-        this.changes = new KeyChanges(copy, stamps, forgotten, showsDurableOnly);
+        this.changes = new KeyChanges(
+                copy,
+                stamps,
+                forgotten,
+                (before, after) -> {
+                    if (Ownership.discardsLaterWrite(before, after, actor.storeId())) {
+                        events.discardedByOwner();
+                    }
+                },
+                showsDurableOnly);
         this.reads = new DurableReads(copy, stamps, largeReads);
         this.life = new CopyLife(copy, actor, changes);
         Promises promises = new Promises(copy.store(), stamps);

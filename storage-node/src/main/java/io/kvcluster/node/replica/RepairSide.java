@@ -142,6 +142,11 @@ public final class RepairSide {
         return copy.tree().tombstones();
     }
 
+    /** As {@link #tombstones}, including the keys that a Raft group has to release first. */
+    public long allTombstones() {
+        return copy.tree().tombstones() + copy.tree().releasable();
+    }
+
     /** Nothing of the partition is held or on its way to the disk; false also while the index cannot tell. */
     public boolean isEmpty() {
         return scans.isEmpty();

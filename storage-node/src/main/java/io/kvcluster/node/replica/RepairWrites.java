@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
 import io.kvcluster.node.storage.RecordStore.Lookup;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -53,7 +54,7 @@ final class RepairWrites {
         changes.changeLater(
                 key,
                 incoming.generation() == KeyRecord.OWNED ? change : Ownership.ofQuorum(gate::isWrittenByLeader, change),
-                new JudgedWrite(gate, epoch, listener));
+                new JudgedWrite(gate, epoch, listener).with(SpacePriority.READ_REPAIR));
     }
 
     private Change ofOthers(KeyRecord incoming, byte[] encoded) {

@@ -11,6 +11,9 @@ public interface ReplicaEvents {
     /** A client write left a key with more than {@code Limits.SIBLINGS_WARN} siblings. */
     void manySiblings(int siblings);
 
+    /** A write that this store stamped lost to an older value, because a Raft group had taken the key over without this replica. */
+    default void discardedByOwner() {}
+
     /** One dot was seen with two different values: a broken store or a bug. */
     void dotReused();
 

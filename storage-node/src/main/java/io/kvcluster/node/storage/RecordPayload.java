@@ -3,6 +3,7 @@ package io.kvcluster.node.storage;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.LogEntry;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.storage.log.StoredEntry;
 import io.kvcluster.node.version.MalformedRecordException;
 import io.kvcluster.node.version.RecordCodec;
@@ -68,12 +69,22 @@ final class RecordPayload {
         private final byte[] key;
         private final byte[] meta;
         private final byte[] record;
+        private final SpacePriority priority;
 
-        Entry(int owner, int partition, byte[] key, byte[] meta, byte[] record, long hlc, End end) {
+        Entry(
+                int owner,
+                int partition,
+                byte[] key,
+                byte[] meta,
+                byte[] record,
+                long hlc,
+                SpacePriority priority,
+                End end) {
             super(RecordType.RECORD, owner, partition, hlc, end);
             this.key = key;
             this.meta = meta;
             this.record = record;
+            this.priority = priority;
         }
 
         @Override
@@ -96,13 +107,13 @@ final class RecordPayload {
             return RecordCodec.hasOwner(meta);
         }
 
-        /** A delete. */
+        /** A delete always frees more than it takes. */
         @Override
-        protected boolean givesBack() {
+        protected SpacePriority priority() {
             try {
-                return RecordCodec.decodeMeta(meta).valueBytes() == 0;
-            } catch (MalformedRecordException nobodyKnows) {
-                return false;
+                return RecordCodec.decodeMeta(meta).valueBytes() == 0 ? SpacePriority.REPLACEMENT : priority;
+            } catch (MalformedRecordException unreadable) {
+                return priority;
             }
         }
     }

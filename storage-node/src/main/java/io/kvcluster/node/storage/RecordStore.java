@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.Location;
+import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,8 +35,21 @@ public interface RecordStore {
      *
      * @param meta what {@link #lookup} shall answer, at most {@link StoreConfig#MAX_META_BYTES}
      * @param hlc the largest stamp in the record
+     * @param priority whether a full disk still accepts it
      */
-    void append(int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done);
+    void append(
+            int partition,
+            Key key,
+            byte[] meta,
+            byte[] record,
+            long hlc,
+            SpacePriority priority,
+            Consumer<AppendResult> done);
+
+    /** Appends with {@link SpacePriority#NORMAL}. */
+    default void append(int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
+        append(partition, key, meta, record, hlc, SpacePriority.NORMAL, done);
+    }
 
     /**
      * A version that this store's actor stamped is no longer held here though others may have it: the next life takes another actor,
@@ -84,6 +98,14 @@ public interface RecordStore {
      * writes, but answers reads, digests, version questions and copies with CANNOT_SAY, also when {@link #lookup} finds something.
      */
     boolean suspect(int partition);
+
+    /**
+     * The partition is suspect, and data that was synced to disk may be missing too. False if the only cause is a power loss under Periodic
+     * durability: Raft entries and the records of keys that a Raft group owns are always synced.
+     */
+    default boolean damaged(int partition) {
+        return suspect(partition);
+    }
 
     /** Makes the partition suspect; {@code durable} runs on {@code caller}. */
     void distrust(int partition, Loop caller, Runnable durable);

@@ -15,6 +15,7 @@ import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.LogEntry;
 import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.SpacePriority;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -126,7 +127,14 @@ final class Shard {
 
     // --- appends ---
 
-    void append(int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
+    void append(
+            int partition,
+            Key key,
+            byte[] meta,
+            byte[] record,
+            long hlc,
+            SpacePriority priority,
+            Consumer<AppendResult> done) {
         if (meta.length > StoreConfig.MAX_META_BYTES) {
             done.accept(new AppendResult.Refused(Refusal.TOO_LARGE));
             return;
@@ -145,7 +153,7 @@ final class Shard {
                 ended();
             }
         };
-        send(new RecordPayload.Entry(number, partition, key.bytes(), meta, record, hlc, end), done);
+        send(new RecordPayload.Entry(number, partition, key.bytes(), meta, record, hlc, priority, end), done);
     }
 
     boolean forget(int partition, Key key, Location at) {
@@ -328,8 +336,8 @@ final class Shard {
         protected void putPayload(ByteBuffer into) {}
 
         @Override
-        protected boolean givesBack() {
-            return true;
+        protected SpacePriority priority() {
+            return SpacePriority.REPLACEMENT;
         }
     }
 }

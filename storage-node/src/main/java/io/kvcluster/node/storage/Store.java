@@ -16,8 +16,10 @@ import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.LogEnd;
 import io.kvcluster.node.storage.log.LogEntry;
 import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.log.RecoveredLog.Damage;
 import io.kvcluster.node.storage.log.SmallFile;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.storage.raft.RaftLogs;
@@ -198,8 +200,20 @@ public final class Store implements RecordStore, Scrub {
     }
 
     @Override
-    public void append(int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
-        shard(partition).append(partition, key, meta, record, hlc, done);
+    public void append(
+            int partition,
+            Key key,
+            byte[] meta,
+            byte[] record,
+            long hlc,
+            SpacePriority priority,
+            Consumer<AppendResult> done) {
+        shard(partition).append(partition, key, meta, record, hlc, priority, done);
+    }
+
+    /** Any thread. */
+    public LogSpace space() {
+        return entries.space();
     }
 
     @Override
@@ -274,6 +288,11 @@ public final class Store implements RecordStore, Scrub {
     @Override
     public boolean suspect(int partition) {
         return suspects.contains(partition);
+    }
+
+    @Override
+    public boolean damaged(int partition) {
+        return suspects.isDamaged(partition);
     }
 
     @Override

@@ -247,12 +247,12 @@ final class StoreOpening {
         if (!recovered.clean() && last.isPresent() && last.get().periodic() && !samePower) {
             log.warn(
                     "The machine restarted while writes were acknowledged before their fsync: all partitions are suspect");
-            suspects = suspects.withAll(config.partitions());
+            suspects = suspects.withAllUnsynced(config.partitions());
         }
         boolean unforced = disk.exists(StoreFiles.UNFORCED);
         if (unforced) {
             log.warn("The fsync of writes that were acknowledged before it failed: all partitions are suspect");
-            suspects = suspects.withAll(config.partitions());
+            suspects = suspects.withAllUnsynced(config.partitions());
         }
         if (!suspects.equals(before)) {
             SmallFile.write(disk, Suspects.NAME, suspects);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,15 +31,25 @@ final class Suspects {
 
     private final int partitions;
     private final KeptFile<Saved> file;
-    private BitSet durable;
+    private Saved durable;
     private volatile Saved wanted;
     private volatile BitSet published;
+    private volatile BitSet damaged;
 
-    /** What the file says. @param damage segment number to records that are missing, -1 for all */
-    record Saved(List<Integer> partitions, Map<Integer, Long> damage) {
-        Saved {
-            partitions = List.copyOf(partitions);
-            damage = Map.copyOf(damage);
+    /**
+     * The content of the file.
+     *
+     * @param damage segment number to records that are missing, -1 for all
+     * @param unsynced the suspect partitions that lost only writes that had not been synced. Null in files of earlier releases, which drop
+     *     the field when they write the file, so that all their suspects count as damaged
+     */
+    record Saved(List<Integer> partitions, Map<Integer, Long> damage, List<Integer> unsynced) {
+        static final Saved NONE = new Saved(List.of(), Map.of(), List.of());
+
+        Saved(List<Integer> partitions, Map<Integer, Long> damage, @Nullable List<Integer> unsynced) {
+            this.partitions = List.copyOf(partitions);
+            this.damage = Map.copyOf(damage);
+            this.unsynced = unsynced == null ? List.of() : List.copyOf(unsynced);
         }
 
         /** New damage makes all partitions suspect: a record that is not there does not tell whose it was. The same when there is none. */
@@ -58,15 +69,33 @@ final class Suspects {
                     news = true;
                 }
             }
-            return news ? new Saved(partitions, known).withAll(ofAll) : this;
+            return news ? new Saved(all(ofAll).boxed().toList(), known, List.of()) : this;
         }
 
-        Saved withAll(int ofAll) {
-            return new Saved(IntStream.range(0, ofAll).boxed().toList(), damage);
+        /** After writes were lost that had been acknowledged before their fsync. Partitions that are damaged stay so. */
+        Saved withAllUnsynced(int ofAll) {
+            BitSet damaged = damagedBits();
+            return new Saved(
+                    all(ofAll).boxed().toList(),
+                    damage,
+                    all(ofAll)
+                            .filter(partition -> !damaged.get(partition))
+                            .boxed()
+                            .toList());
         }
 
-        private Saved with(BitSet suspects) {
-            return new Saved(IntStream.of(suspects.stream().toArray()).boxed().toList(), damage);
+        private static IntStream all(int partitions) {
+            return IntStream.range(0, partitions);
+        }
+
+        /** The partition becomes damaged, or trusted. */
+        private Saved with(int partition, boolean suspect) {
+            BitSet suspects = bits();
+            suspects.set(partition, suspect);
+            return new Saved(
+                    suspects.stream().boxed().toList(),
+                    damage,
+                    unsynced.stream().filter(each -> each != partition).toList());
         }
 
         private BitSet bits() {
@@ -74,23 +103,35 @@ final class Suspects {
             partitions.forEach(suspects::set);
             return suspects;
         }
+
+        private BitSet damagedBits() {
+            BitSet damaged = bits();
+            unsynced.forEach(damaged::clear);
+            return damaged;
+        }
     }
 
     /** @param worker may block */
     Suspects(Disk disk, int partitions, Saved saved, Loop loop, Worker worker) {
         this.partitions = partitions;
         this.wanted = saved;
-        this.durable = saved.bits();
-        this.published = durable;
+        this.durable = saved;
+        this.published = saved.bits();
+        this.damaged = saved.damagedBits();
         this.file = new KeptFile<>(NAME, disk, loop, worker, () -> wanted, this::written);
     }
 
     static Saved read(Disk disk) throws IOException, StoreException {
-        return SmallFile.read(disk, NAME, Saved.class).orElse(new Saved(List.of(), Map.of()));
+        return SmallFile.read(disk, NAME, Saved.class).orElse(Saved.NONE);
     }
 
     boolean contains(int partition) {
         return published.get(partition);
+    }
+
+    /** Suspect for another reason than the loss of unsynced writes. */
+    boolean isDamaged(int partition) {
+        return damaged.get(partition);
     }
 
     int size() {
@@ -120,15 +161,11 @@ final class Suspects {
     }
 
     void add(int partition, Runnable then) {
-        BitSet more = wanted.bits();
-        more.set(partition);
-        change(wanted.with(more), then);
+        change(wanted.with(partition, true), then);
     }
 
     void remove(int partition, Runnable then) {
-        BitSet rest = wanted.bits();
-        rest.clear(partition);
-        change(wanted.with(rest), then);
+        change(wanted.with(partition, false), then);
     }
 
     private void change(Saved now, Runnable then) {
@@ -138,13 +175,17 @@ final class Suspects {
     }
 
     private void written(Saved now) {
-        durable = now.bits();
+        durable = now;
         publish();
     }
 
     private void publish() {
-        BitSet either = wanted.bits();
-        either.or(durable);
-        published = either;
+        damaged = union(wanted.damagedBits(), durable.damagedBits());
+        published = union(wanted.bits(), durable.bits());
+    }
+
+    private static BitSet union(BitSet into, BitSet other) {
+        into.or(other);
+        return into;
     }
 }

@@ -131,6 +131,26 @@ final class GaugeMetrics {
                 () -> node.groups().leaderless());
         gauge(
                 registry,
+                "kvstore_groups_incomplete",
+                "Raft groups whose replica on this node lost data and has not been restored",
+                () -> node.groups().incomplete());
+        gauge(
+                registry,
+                "kvstore_groups_stalled",
+                "Raft groups that this node leads and that cannot commit",
+                () -> node.groups().stalled());
+        gauge(
+                registry,
+                "kvstore_raft_memory_bytes",
+                "Heap used by Raft entries",
+                () -> node.groups().memoryBytes());
+        gauge(
+                registry,
+                "kvstore_raft_memory_limit_bytes",
+                "Heap budget for Raft entries",
+                () -> node.groups().memoryLimitBytes());
+        gauge(
+                registry,
                 "kvstore_group_lag_entries",
                 "Entries that the slowest member lacks of a group that this node leads",
                 () -> node.groups().lag());

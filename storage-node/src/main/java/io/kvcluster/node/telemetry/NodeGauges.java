@@ -55,7 +55,17 @@ public interface NodeGauges {
      * @param leaderless take part here, and know no leader
      * @param lag entries that the slowest member of a group lacks which this node leads
      */
-    record GroupState(int led, int leaderless, long lag, long electionsWon, long keysTakenOver, long copies) {}
+    record GroupState(
+            int led,
+            int leaderless,
+            long lag,
+            long electionsWon,
+            long keysTakenOver,
+            long copies,
+            int incomplete,
+            int stalled,
+            long memoryBytes,
+            long memoryLimitBytes) {}
 
     /**
      * @param oldestHintSeconds age of the oldest hint; 0 without any

@@ -75,6 +75,11 @@ public final class OperationCounts implements OperationEvents, ReplicaEvents {
     }
 
     @Override
+    public void discardedByOwner() {
+        metrics.replication().writeDiscarded();
+    }
+
+    @Override
     public void kept(int siblings) {
         metrics.replication().conflictKept(siblings);
     }

@@ -15,6 +15,7 @@ public final class ReplicationMetrics {
     private final CounterDataPoint resolved;
     private final Counter resolverFailures;
     private final CounterDataPoint crowded;
+    private final CounterDataPoint discardedWrites;
     private final CounterDataPoint[] violations = new CounterDataPoint[ConsistencyViolation.values().length];
 
     ReplicationMetrics(PrometheusRegistry registry) {
@@ -44,6 +45,11 @@ public final class ReplicationMetrics {
                 .help("Client writes that left a key with many siblings")
                 .withoutExemplars()
                 .register(registry);
+        discardedWrites = Counter.builder()
+                .name("kvstore_writes_discarded_total")
+                .help("Writes that lost to an older value because a Raft group owned the key")
+                .withoutExemplars()
+                .register(registry);
         Counter broken = Counter.builder()
                 .name("kvstore_consistency_violations_total")
                 .help("What must never happen")
@@ -58,6 +64,10 @@ public final class ReplicationMetrics {
     /** A read made so many replicas hold what they lacked. */
     public void readRepaired(int replicas) {
         readRepairs.inc(replicas);
+    }
+
+    public void writeDiscarded() {
+        discardedWrites.inc();
     }
 
     /** The last writer won over so many concurrent values. */

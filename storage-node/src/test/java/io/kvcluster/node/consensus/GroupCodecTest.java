@@ -12,6 +12,7 @@ import io.kvcluster.proto.raft.GroupPlace;
 import io.kvcluster.proto.raft.GroupReplica;
 import io.kvcluster.proto.raft.GroupTerm;
 import io.kvcluster.raft.Entry;
+import io.kvcluster.raft.Evidence;
 import io.kvcluster.raft.Message;
 import io.kvcluster.raft.Place;
 import io.kvcluster.raft.Term;
@@ -108,9 +109,10 @@ class GroupCodecTest {
     void everyOtherKindArrivesAsItWasSent() throws Exception {
         for (Message message : List.of(
                 new Message.PreVote(TERM, PLACE),
-                new Message.PreVoteAnswer(TERM, true, false),
+                new Message.PreVoteAnswer(TERM, true, Evidence.NONE),
+                new Message.PreVoteAnswer(TERM, true, Evidence.LOSS_ACCEPTED),
                 new Message.Vote(TERM, PLACE),
-                new Message.VoteAnswer(TERM, false, true),
+                new Message.VoteAnswer(TERM, false, Evidence.COMPLETE),
                 new Message.Rejected(TERM, 9, PLACE, 12, 4, REPLICA),
                 new Message.Copy(TERM, PLACE, 5),
                 new Message.TakeOver(TERM),

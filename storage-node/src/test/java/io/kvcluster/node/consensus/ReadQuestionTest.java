@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.raft.Effect;
 import io.kvcluster.raft.Event;
+import io.kvcluster.raft.Evidence;
 import io.kvcluster.raft.Members;
 import io.kvcluster.raft.Message;
 import io.kvcluster.raft.Place;
@@ -61,9 +62,9 @@ class ReadQuestionTest {
     void aLeads() {
         while (core.leader() == null && core.term().election() == 0) {
             step(new Event.Tick());
-            says("b", new Message.PreVoteAnswer(TERM, true, true));
+            says("b", new Message.PreVoteAnswer(TERM, true, Evidence.COMPLETE));
         }
-        says("b", new Message.VoteAnswer(TERM, true, true));
+        says("b", new Message.VoteAnswer(TERM, true, Evidence.COMPLETE));
         assertThat(core.leader()).isEqualTo("a");
         assertThat(core.confirmers())
                 .as("until an entry of its term is committed")

@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.log.Location;
+import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -104,7 +105,14 @@ final class SimulatedStore {
         }
 
         @Override
-        public void append(int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
+        public void append(
+                int partition,
+                Key key,
+                byte[] meta,
+                byte[] record,
+                long hlc,
+                SpacePriority priority,
+                Consumer<AppendResult> done) {
             long mine = ++lsn;
             Held held = new Held(meta, record, new Location(1, (int) mine, record.length));
             enqueue(

@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordsAround;
 import io.kvcluster.node.storage.log.Location;
+import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -46,11 +47,18 @@ final class EarlyRecords extends RecordsAround {
     }
 
     @Override
-    public void append(int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
+    public void append(
+            int partition,
+            Key key,
+            byte[] meta,
+            byte[] record,
+            long hlc,
+            SpacePriority priority,
+            Consumer<AppendResult> done) {
         Place place = new Place(partition, key);
         OnTheWay early = new OnTheWay(meta, record, new Location(NO_SEGMENT, ++appends, record.length));
         onTheWay.put(place, early);
-        super.append(partition, key, meta, record, hlc, result -> {
+        super.append(partition, key, meta, record, hlc, priority, result -> {
             onTheWay.remove(place, early);
             if (!acknowledges) {
                 done.accept(result);

@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordsAround;
 import io.kvcluster.node.storage.log.Location;
+import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -21,8 +22,15 @@ final class ForgetsFences extends RecordsAround {
     }
 
     @Override
-    public void append(int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
-        super.append(partition, key, meta, record, hlc, result -> {
+    public void append(
+            int partition,
+            Key key,
+            byte[] meta,
+            byte[] record,
+            long hlc,
+            SpacePriority priority,
+            Consumer<AppendResult> done) {
+        super.append(partition, key, meta, record, hlc, priority, result -> {
             if (result instanceof AppendResult.Durable) {
                 written.add(key);
             }

@@ -33,9 +33,9 @@ class RaftLogTest {
         open();
     }
 
-    private Kept kept(int partition) {
-        AtomicReference<Kept> kept = new AtomicReference<>();
-        node.loop(partition).post(() -> node.store.raftLog().kept(partition, kept::set));
+    private Kept<byte[]> kept(int partition) {
+        AtomicReference<Kept<byte[]>> kept = new AtomicReference<>();
+        node.loop(partition).post(() -> node.store.raftLog().kept(partition, bytes -> bytes, kept::set));
         node.environment.runUntil(() -> kept.get() != null);
         return kept.get();
     }
@@ -58,7 +58,7 @@ class RaftLogTest {
         return new Write(state.getBytes(), start, last, bytes);
     }
 
-    private static String text(Kept kept) {
+    private static String text(Kept<byte[]> kept) {
         List<String> entries = kept.entries().stream().map(String::new).toList();
         String state = kept.state() == null ? "nothing" : new String(kept.state());
         return state + " " + (entries.isEmpty() ? "" : kept.first()) + entries + (kept.whole() ? "" : " damaged");

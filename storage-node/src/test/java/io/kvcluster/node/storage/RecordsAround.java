@@ -3,6 +3,7 @@ package io.kvcluster.node.storage;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.Location;
+import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -30,8 +31,15 @@ public class RecordsAround implements RecordStore {
     }
 
     @Override
-    public void append(int partition, Key key, byte[] meta, byte[] record, long hlc, Consumer<AppendResult> done) {
-        records.append(partition, key, meta, record, hlc, done);
+    public void append(
+            int partition,
+            Key key,
+            byte[] meta,
+            byte[] record,
+            long hlc,
+            SpacePriority priority,
+            Consumer<AppendResult> done) {
+        records.append(partition, key, meta, record, hlc, priority, done);
     }
 
     @Override
@@ -82,6 +90,11 @@ public class RecordsAround implements RecordStore {
     @Override
     public boolean suspect(int partition) {
         return records.suspect(partition);
+    }
+
+    @Override
+    public boolean damaged(int partition) {
+        return records.damaged(partition);
     }
 
     @Override

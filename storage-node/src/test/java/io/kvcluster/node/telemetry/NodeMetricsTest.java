@@ -215,7 +215,7 @@ class NodeMetricsTest {
     private static final class FixedGauges implements NodeGauges {
         @Override
         public GroupState groups() {
-            return new GroupState(21, 1, 5, 22, 23, 24);
+            return new GroupState(21, 1, 5, 22, 23, 24, 2, 3, 4_096, 8_192);
         }
 
         @Override

@@ -68,6 +68,11 @@ final class GroupWriter {
                         <= segmentBytes();
     }
 
+    /** Unused bytes of the active segment. */
+    long remainingBytes() {
+        return segmentBytes() - segments.position();
+    }
+
     private long segmentBytes() {
         return Math.min(config.segmentBytes(), segments.length());
     }

@@ -266,6 +266,11 @@ public final class Log {
         return writer.report();
     }
 
+    /** Any thread. */
+    public LogSpace space() {
+        return writer.space();
+    }
+
     public CompactionReport compaction() {
         return compactor().report();
     }

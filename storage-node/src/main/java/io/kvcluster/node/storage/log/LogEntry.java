@@ -82,12 +82,9 @@ public abstract class LogEntry {
     /** Writes exactly {@link #payloadBytes}. On the log's loop; once more if the disk turns out to be full. */
     protected abstract void putPayload(ByteBuffer into);
 
-    /**
-     * It takes little, and compaction gives back what it hides (a delete, a partition that is dropped): so a full disk takes it. Asked only
-     * when the disk is full.
-     */
-    protected boolean givesBack() {
-        return false;
+    /** Asked only when the disk is full. */
+    protected SpacePriority priority() {
+        return SpacePriority.NORMAL;
     }
 
     final EntryType type() {

@@ -54,14 +54,14 @@ final class LogMeter {
         return due;
     }
 
-    LogReport report(int segments, int position, SegmentSupply supply) {
+    LogReport report(int segments, int position, boolean full, SegmentSupply supply) {
         return new LogReport(
                 fsyncNanos.publish(),
                 groupEntries.publish(),
                 segments,
                 appendedBytes,
                 sealedBytes + position,
-                supply.full(),
+                full,
                 supply.freeBytes(),
                 supply.totalBytes());
     }

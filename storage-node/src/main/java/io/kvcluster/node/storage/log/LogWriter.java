@@ -28,6 +28,11 @@ final class LogWriter {
 
     private static final long DISK_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** When no further segment fits, this part of the last one is kept for deletes: they must not depend on a new segment. */
+    private static final int FULL_BELOW_SHARE = 4;
+
+    private static final int EXHAUSTED_BELOW_SHARE = 8;
+
     private final LogConfig config;
     private final Loop loop;
     private final Consumer<IOException> failed;
@@ -54,6 +59,7 @@ final class LogWriter {
     private boolean resting;
     private @Nullable Runnable whenEmpty;
 
+    private volatile LogSpace space = LogSpace.AVAILABLE;
     private volatile boolean forgot;
     private volatile boolean closing;
     private volatile LogReport report;
@@ -113,13 +119,25 @@ final class LogWriter {
             return Optional.of(Refusal.TOO_LARGE);
         }
         boolean refusable = entry.type().refusable();
-        if (refusable && supply.full() && !entry.givesBack()) {
+        if (refusable && !hasSpaceFor(entry)) {
             return Optional.of(Refusal.DISK_FULL);
         }
         if (!inbox.offer(entry, !refusable)) {
             return Optional.of(Refusal.OVERLOADED);
         }
         return Optional.empty();
+    }
+
+    private boolean hasSpaceFor(LogEntry entry) {
+        return switch (space) {
+            case AVAILABLE -> true;
+            case FULL -> entry.priority() != SpacePriority.NORMAL;
+            case EXHAUSTED -> entry.priority() == SpacePriority.REPLACEMENT;
+        };
+    }
+
+    LogSpace space() {
+        return space;
     }
 
     /** Something waits. */
@@ -340,7 +358,7 @@ final class LogWriter {
     }
 
     private boolean isRefusedNow(LogEntry entry) {
-        return (entry.type().refusable() && !(supply.servesDeletes() && entry.givesBack()))
+        return (entry.type().refusable() && !(supply.servesDeletes() && entry.priority() == SpacePriority.REPLACEMENT))
                 || whenEmpty != null
                 || (copiesGivenUp && entry.isCopy());
     }
@@ -399,12 +417,25 @@ final class LogWriter {
     }
 
     private void reportWhenDue() {
-        if (meter.isReportDue()) {
+        if (meter.isReportDue() || measureSpace() != space) {
             report = makeReport();
         }
     }
 
+    private LogSpace measureSpace() {
+        if (!shortOfSpace()) {
+            return LogSpace.AVAILABLE;
+        }
+        long segment = config.segmentBytes();
+        long allocated = groups.remainingBytes() + (supply.hasSegment() ? segment : 0);
+        if (allocated < segment / EXHAUSTED_BELOW_SHARE) {
+            return LogSpace.EXHAUSTED;
+        }
+        return supply.full() || allocated < segment / FULL_BELOW_SHARE ? LogSpace.FULL : LogSpace.AVAILABLE;
+    }
+
     private LogReport makeReport() {
-        return meter.report(segments.count(), segments.position(), supply);
+        space = measureSpace();
+        return meter.report(segments.count(), segments.position(), space != LogSpace.AVAILABLE, supply);
     }
 }

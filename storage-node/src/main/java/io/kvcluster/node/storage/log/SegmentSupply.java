@@ -91,6 +91,10 @@ final class SegmentSupply {
         return taken;
     }
 
+    boolean hasSegment() {
+        return ready != null;
+    }
+
     /** The most urgent entry that waits for the segment is one of these. */
     void claim(Claim now) {
         boolean news = now.compareTo(claim) > 0;

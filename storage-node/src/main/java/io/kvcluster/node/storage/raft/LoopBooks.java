@@ -4,8 +4,6 @@ import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.Log;
-import io.kvcluster.node.storage.log.LogReader;
-import io.kvcluster.node.storage.log.StoredEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The books of one core loop's partitions, and the way back from the disk. On that loop, but for what is said. */
 final class LoopBooks {
-    private static final Logger LOG = LoggerFactory.getLogger(LoopBooks.class);
+
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final int number;
@@ -88,61 +86,39 @@ final class LoopBooks {
         waiting.clear();
     }
 
-    void kept(int partition, Consumer<RaftLog.Kept> done) {
+    <T> void kept(int partition, Function<byte[], @Nullable T> summarize, Consumer<RaftLog.Kept<T>> done) {
+        Runnable again = () -> kept(partition, summarize, done);
         if (!recovered) {
-            waiting.add(() -> kept(partition, done));
+            waiting.add(again);
             return;
         }
         PartitionBook book = book(partition);
         PartitionBook.Kept state = book.state();
         long first = book.first();
-        List<@Nullable Location> entries = book.places();
-        Runnable again = () -> loop.after(BUSY_NANOS, () -> kept(partition, done));
-        boolean accepted = readers.offer(() -> {
-            RaftLog.Kept kept = read(partition, state == null ? null : state.at(), first, entries);
-            loop.post(kept == null ? again : () -> done.accept(kept));
-        });
-        if (!accepted) {
-            again.run();
-        }
+        List<@Nullable Location> places = book.places(first, Integer.MAX_VALUE);
+        StoredGroupReader reader = new StoredGroupReader(log.reader(), partition);
+        onReader(reader, () -> reader.kept(state == null ? null : state.at(), first, places, summarize), done, again);
     }
 
-    /** On a reader thread. Null when compaction moved some of it meanwhile. */
-    private RaftLog.@Nullable Kept read(
-            int partition, @Nullable Location state, long first, List<@Nullable Location> entries) {
-        boolean whole = true;
-        byte[] stateBytes = null;
-        if (state != null) {
-            switch (log.reader().read(state)) {
-                case StoredEntry entry -> stateBytes = RaftEntryType.bytes(entry);
-                case LogReader.Corrupt(String why) -> {
-                    LOG.error("The state of the group of partition {} is lost: {}", partition, why);
-                    whole = false;
-                }
-                case LogReader.Gone() -> {
-                    return null;
-                }
-            }
+    void read(int partition, long first, int count, Consumer<List<byte[]>> done) {
+        List<@Nullable Location> places = book(partition).places(first, count);
+        StoredGroupReader reader = new StoredGroupReader(log.reader(), partition);
+        onReader(
+                reader,
+                () -> reader.entries(first, places, bytes -> bytes),
+                done,
+                () -> read(partition, first, count, done));
+    }
+
+    /** @param again runs instead of {@code done} if the readers are busy or compaction moved an entry */
+    private <T> void onReader(StoredGroupReader reader, Supplier<T> read, Consumer<T> done, Runnable again) {
+        Runnable later = () -> loop.after(BUSY_NANOS, again);
+        boolean accepted = readers.offer(() -> {
+            T result = read.get();
+            loop.post(reader.isOutdated() ? later : () -> done.accept(result));
+        });
+        if (!accepted) {
+            later.run();
         }
-        List<byte[]> found = new ArrayList<>(entries.size());
-        for (int i = 0; whole && i < entries.size(); i++) {
-            Location at = entries.get(i);
-            if (at == null) {
-                LOG.error("Entry {} of partition {} is missing, with all after it", first + i, partition);
-                whole = false;
-                break;
-            }
-            switch (log.reader().read(at)) {
-                case StoredEntry entry -> found.add(RaftEntryType.bytes(entry));
-                case LogReader.Corrupt(String why) -> {
-                    LOG.error("Entries of partition {} from {} on are lost: {}", partition, first + i, why);
-                    whole = false;
-                }
-                case LogReader.Gone() -> {
-                    return null;
-                }
-            }
-        }
-        return new RaftLog.Kept(stateBytes == null || stateBytes.length == 0 ? null : stateBytes, first, found, whole);
     }
 }

@@ -33,10 +33,14 @@ final class PartitionBook {
         return first;
     }
 
-    /** Of the entries, in their order; null for one that is missing. */
-    List<@Nullable Location> places() {
-        List<@Nullable Location> places = new ArrayList<>(entries.size());
-        for (Kept kept : entries) {
+    /** Of up to {@code count} entries from an index on; null for one that is missing. Empty if the log does not hold that index. */
+    List<@Nullable Location> places(long from, int count) {
+        long offset = from - first;
+        if (offset < 0 || offset >= entries.size()) {
+            return List.of();
+        }
+        List<@Nullable Location> places = new ArrayList<>();
+        for (Kept kept : entries.subList((int) offset, (int) Math.min(entries.size(), offset + count))) {
             places.add(kept == null ? null : kept.at());
         }
         return places;

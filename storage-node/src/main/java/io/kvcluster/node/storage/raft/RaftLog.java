@@ -3,6 +3,7 @@ package io.kvcluster.node.storage.raft;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +11,16 @@ import org.jspecify.annotations.Nullable;
  * back. Writes of one partition become durable in the order in which they were given, and nothing refuses them: on a full disk they wait.
  */
 public interface RaftLog {
-    /** Tells once what the disk has of the group, when the store has read that after its start. Before, nothing is written. */
-    void kept(int partition, Consumer<Kept> done);
+    /**
+     * Reports once what the disk holds of the group, as soon as the store has recovered its log. Nothing may be written before.
+     *
+     * @param summarize runs on a reader thread for one entry at a time, so that a long log is never in memory at once; returns null for
+     *     an entry that it cannot decode
+     */
+    <T> void kept(int partition, Function<byte[], @Nullable T> summarize, Consumer<Kept<T>> done);
+
+    /** Reads durable entries. The result ends before the first one that is damaged or no longer in the log. */
+    void read(int partition, long first, int count, Consumer<List<byte[]>> done);
 
     /** @param durable runs when all of it is; after a crash the disk has all, nothing, or a beginning of it: the state, then entries */
     void write(int partition, Write write, Runnable durable);
@@ -37,12 +46,26 @@ public interface RaftLog {
      * What is left after a restart.
      *
      * @param state null when the group never wrote any
+     * @param stateLost the state is damaged
      * @param first index of the first entry
-     * @param whole false when bytes on the disk went bad: entries from there on are gone
+     * @param entries up to the first one that is damaged
+     * @param last index of the last entry that was written
+     * @param lastEntry that entry; null if it is damaged or there is none
      */
-    record Kept(byte @Nullable [] state, long first, List<byte[]> entries, boolean whole) {
+    record Kept<T>(
+            byte @Nullable [] state,
+            boolean stateLost,
+            long first,
+            List<T> entries,
+            long last,
+            @Nullable T lastEntry) {
         public Kept {
             entries = List.copyOf(entries);
+        }
+
+        /** Nothing is damaged. */
+        public boolean whole() {
+            return !stateLost && first + entries.size() == last + 1;
         }
     }
 }

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** {@link RaftLog} on the store's own log. Each core loop owns the books of its partitions. */
 public final class RaftLogs implements RaftLog, LogUser {
@@ -53,8 +55,13 @@ public final class RaftLogs implements RaftLog, LogUser {
     }
 
     @Override
-    public void kept(int partition, Consumer<Kept> done) {
-        of(partition).kept(partition, done);
+    public <T> void kept(int partition, Function<byte[], @Nullable T> summarize, Consumer<Kept<T>> done) {
+        of(partition).kept(partition, summarize, done);
+    }
+
+    @Override
+    public void read(int partition, long first, int count, Consumer<List<byte[]>> done) {
+        of(partition).read(partition, first, count, done);
     }
 
     @Override

@@ -1,0 +1,45 @@
+package io.kvcluster.node.consensus;
+
+import io.kvcluster.node.storage.raft.RaftLog;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Reads evicted entries back from the log, one request at a time for all groups of a core loop. On the loop. */
+final class EntryLoader {
+    /** Reads nothing, and is not called back, if it is no longer wanted when its turn comes. */
+    private record Request(int partition, long first, int count, BooleanSupplier wanted, Consumer<List<byte[]>> done) {}
+
+    private final RaftLog log;
+    private final RaftMemory memory;
+    private final Queue<Request> waiting = new ArrayDeque<>();
+    private boolean reading;
+
+    EntryLoader(RaftLog log, RaftMemory memory) {
+        this.log = log;
+        this.memory = memory;
+    }
+
+    /** @param done as for {@link RaftLog#read} */
+    void load(int partition, long first, int count, BooleanSupplier wanted, Consumer<List<byte[]>> done) {
+        waiting.add(new Request(partition, first, count, wanted, done));
+        resume();
+    }
+
+    /** Starts the next read unless memory is exhausted. */
+    void resume() {
+        while (!reading && !waiting.isEmpty() && !memory.isExhausted()) {
+            Request next = waiting.remove();
+            if (next.wanted().getAsBoolean()) {
+                reading = true;
+                log.read(next.partition(), next.first(), next.count(), entries -> {
+                    reading = false;
+                    next.done().accept(entries);
+                    resume();
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.kvcluster.node.consensus;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.peer.UnreadableException;
+import io.kvcluster.raft.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the payloads of one group's evicted entries. On the partition's loop. */
+final class EvictedEntries {
+    private final EntryLoader loader;
+    private final int partition;
+    private final HeldEntries entries;
+    private final Consumer<Runnable> group;
+    private boolean unreadable;
+    private boolean closed;
+
+    /** @param group runs a task of the group */
+    EvictedEntries(EntryLoader loader, int partition, HeldEntries entries, Consumer<Runnable> group) {
+        this.loader = loader;
+        this.partition = partition;
+        this.entries = entries;
+        this.group = group;
+    }
+
+    /** The log could not return an entry that it had made durable: the group must be opened again from what the disk holds. */
+    boolean isUnreadable() {
+        return unreadable;
+    }
+
+    void close() {
+        closed = true;
+    }
+
+    /**
+     * @param expected the entries from index {@code first} on
+     * @param done receives them with their payloads, in a task of the group; none if one of them is damaged or no longer in the log
+     */
+    void read(long first, List<Entry> expected, Consumer<List<HeldEntry>> done) {
+        int count = 0;
+        for (int i = 0; i < expected.size(); i++) {
+            if (isCurrent(first + i, expected.get(i)) && entries.get(first + i).isEvicted()) {
+                count = i + 1;
+            }
+        }
+        int requested = count; // later entries may not be durable yet
+        loader.load(
+                partition,
+                first,
+                requested,
+                () -> !closed,
+                found -> group.accept(() -> done.accept(join(first, expected, requested, found))));
+    }
+
+    private List<HeldEntry> join(long first, List<Entry> expected, int requested, List<byte[]> found) {
+        for (int i = 0; i < expected.size(); i++) {
+            if (!isCurrent(first + i, expected.get(i))) {
+                return List.of();
+            }
+        }
+        List<HeldEntry> joined = new ArrayList<>(expected.size());
+        for (int i = 0; i < expected.size(); i++) {
+            HeldEntry entry = entries.get(first + i);
+            if (entry.isEvicted()) {
+                entry = i < found.size() ? decode(found.get(i)) : null;
+                if (entry == null || !entry.entry.equals(expected.get(i))) {
+                    unreadable |= i < requested; // otherwise it was evicted during the read
+                    return List.of();
+                }
+            }
+            joined.add(entry);
+        }
+        return joined;
+    }
+
+    private boolean isCurrent(long index, Entry expected) {
+        return entries.has(index) && entries.get(index).entry.equals(expected);
+    }
+
+    private static @Nullable HeldEntry decode(byte[] bytes) {
+        try {
+            return HeldEntry.decode(UnsafeByteOperations.unsafeWrap(bytes));
+        } catch (UnreadableException damaged) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.kvcluster.node.consensus;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Advances {@link KeptGroup#released()}: the index up to which every entry that releases a key is in the replica's records. Releases that
+ * are stored while one write of the marker is under way share the next write. On the partition's loop.
+ */
+final class ReleaseMarker {
+    /** Makes the marker durable. */
+    interface Writer {
+        void write(long released, Runnable durable);
+    }
+
+    private final HeldEntries entries;
+    private final Writer writer;
+    private final Consumer<HeldEntry> marked;
+    /** Releases whose records are stored, by index. */
+    private final TreeMap<Long, HeldEntry> waiting = new TreeMap<>();
+
+    private long released;
+    /** No release up to this index is still on its way into the records. */
+    private long checked;
+
+    private boolean writing;
+
+    /** @param marked receives each release once the durable marker covers it */
+    ReleaseMarker(HeldEntries entries, long released, Writer writer, Consumer<HeldEntry> marked) {
+        this.entries = entries;
+        this.released = released;
+        this.checked = released;
+        this.writer = writer;
+        this.marked = marked;
+    }
+
+    /** The record of a release is durable. */
+    void stored(HeldEntry entry, long applied) {
+        if (entry.index <= released) {
+            marked.accept(entry);
+        } else {
+            waiting.put(entry.index, entry);
+            advance(applied);
+        }
+    }
+
+    /** @param applied index of the last committed entry */
+    void advance(long applied) {
+        if (writing || waiting.isEmpty()) {
+            return;
+        }
+        while (checked < waiting.lastKey()
+                && (waiting.containsKey(checked + 1) || !entries.isUnstoredRelease(checked + 1, applied))) {
+            checked++;
+        }
+        Long upTo = waiting.floorKey(checked);
+        if (upTo != null) {
+            writing = true;
+            writer.write(upTo, () -> written(upTo));
+        }
+    }
+
+    private void written(long upTo) {
+        released = Math.max(released, upTo);
+        Map<Long, HeldEntry> covered = waiting.headMap(upTo, true);
+        List<HeldEntry> done = List.copyOf(covered.values());
+        covered.clear();
+        writing = false;
+        done.forEach(marked);
+    }
+}

@@ -1,0 +1,11 @@
+package io.kvcluster.node.storage.log;
+
+/** Decides which appends a full disk still accepts. */
+public enum SpacePriority {
+    /** Refused unless the log is {@link LogSpace#AVAILABLE}. */
+    NORMAL,
+    /** A value that a read must make durable before it responds. Refused when the log is {@link LogSpace#EXHAUSTED}. */
+    READ_REPAIR,
+    /** Replaces at least as many live bytes as it adds, so compaction regains the space. May use the reserve, like a delete. */
+    REPLACEMENT
+}
