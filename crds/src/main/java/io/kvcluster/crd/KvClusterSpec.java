@@ -184,6 +184,10 @@ public record KvClusterSpec(
         @JsonPropertyDescription("With durability Periodic: how often the log is forced, in milliseconds.")
         @Nullable @Min(1) @Max(10000) Integer fsyncIntervalMillis,
 
+        @JsonPropertyDescription(
+                "How long a Raft follower waits for its leader before it starts an election, in milliseconds. Raise it if slow disks or networks cause needless elections; failover then takes longer. Absent: 500. Changing it restarts the pods one at a time.")
+        @Nullable @Min(500) @Max(30000) Integer electionTimeoutMillis,
+
         @JsonPropertyDescription("How failures are noticed.") @Default("{}")
         Healing healing,
 
@@ -199,6 +203,7 @@ public record KvClusterSpec(
                 "True: no storage pod runs. Volumes and ring stay, nobody takes the members' place, and false starts them again with their data.")
         @Default("false")
         Boolean stopped) {
+    private static final int DEFAULT_ELECTION_TIMEOUT_MILLIS = 500;
 
     @SuppressWarnings("ConstantValue") // components are absent in JSON until an API server has set the defaults
     public KvClusterSpec {
@@ -232,6 +237,11 @@ public record KvClusterSpec(
     /** Acknowledgements of a write at level eventual: as asked, else a majority of the replication factor. */
     public int writeQuorum() {
         return quorums == null || quorums.write() == null ? majority() : quorums.write();
+    }
+
+    /** The Raft election timeout in milliseconds: as specified, else the nodes' default. */
+    public int electionTimeoutOrDefault() {
+        return electionTimeoutMillis == null ? DEFAULT_ELECTION_TIMEOUT_MILLIS : electionTimeoutMillis;
     }
 
     private int majority() {

@@ -28,4 +28,8 @@ public record MemberStatus(
         @JsonPropertyDescription("Partitions that it holds by the ring.")
         int ownedPartitions,
 
-        @JsonPropertyDescription("Epoch of the ring that it uses, as reported last.") @Nullable Long epoch) {}
+        @JsonPropertyDescription("Epoch of the ring that it uses, as reported last.") @Nullable Long epoch,
+
+        @JsonPropertyDescription(
+                "Why a live member does not serve fully: NotServing, ClockSkew, MembersDisconnected, DiskFull, ReplicasSuspect or LeaderUnreachable. Absent if it is healthy or not live.")
+        @Nullable String problem) {}

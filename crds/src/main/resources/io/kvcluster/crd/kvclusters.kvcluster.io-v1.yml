@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "4"
+    kvcluster.io/revision: "5"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -102,6 +102,14 @@ spec:
                 - Fsync
                 - Periodic
                 type: string
+              electionTimeoutMillis:
+                description: 'How long a Raft follower waits for its leader before
+                  it starts an election, in milliseconds. Raise it if slow disks or
+                  networks cause needless elections; failover then takes longer. Absent:
+                  500. Changing it restarts the pods one at a time.'
+                maximum: 30000.0
+                minimum: 500.0
+                type: integer
               faultInjection:
                 description: Faults on purpose, for experiments with mode SingleLeader.
                   A Warning condition says that they are on.
@@ -620,6 +628,11 @@ spec:
                     ownedPartitions:
                       description: Partitions that it holds by the ring.
                       type: integer
+                    problem:
+                      description: 'Why a live member does not serve fully: NotServing,
+                        ClockSkew, MembersDisconnected, DiskFull, ReplicasSuspect
+                        or LeaderUnreachable. Absent if it is healthy or not live.'
+                      type: string
                     since:
                       description: Since when live has its value, RFC 3339.
                       type: string

@@ -361,6 +361,20 @@ cases:
   spec: {durability: Periodic, fsyncIntervalMillis: 0}
   verdict: refused
   message: ["spec.fsyncIntervalMillis", "greater than or equal to 1"]
+- title: "the shortest election timeout"
+  spec: {electionTimeoutMillis: 500}
+  verdict: accepted
+- title: "the longest election timeout"
+  spec: {electionTimeoutMillis: 30000}
+  verdict: accepted
+- title: "an election timeout that is too short"
+  spec: {electionTimeoutMillis: 499}
+  verdict: refused
+  message: ["spec.electionTimeoutMillis", "499", "greater than or equal to 500"]
+- title: "an election timeout that is too long"
+  spec: {electionTimeoutMillis: 30001}
+  verdict: refused
+  message: ["spec.electionTimeoutMillis", "30001", "less than or equal to 30000"]
 - title: "a downAfter that is no duration"
   spec: {healing: {downAfter: soon}}
   verdict: refused

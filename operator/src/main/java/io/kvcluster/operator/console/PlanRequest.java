@@ -55,6 +55,7 @@ final class PlanRequest {
                 now.storage(),
                 now.durability(),
                 now.fsyncIntervalMillis(),
+                now.electionTimeoutMillis(),
                 now.healing(),
                 now.faultInjection(),
                 now.paused(),

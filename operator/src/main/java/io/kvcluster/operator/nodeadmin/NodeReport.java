@@ -93,6 +93,15 @@ public record NodeReport(
         return peers.getOrDefault(member.getStoreId(), false);
     }
 
+    /** Whether nothing has changed that could let a leaderless Raft group elect a leader. */
+    boolean hasSameElectionInputsAs(NodeReport other) {
+        return incarnation == other.incarnation
+                && phase == other.phase
+                && ringEpoch == other.ringEpoch
+                && peers.equals(other.peers)
+                && health.map(PartitionHealth::suspect).equals(other.health.map(PartitionHealth::suspect));
+    }
+
     /** The node's present work. */
     public enum Phase {
         UNKNOWN,

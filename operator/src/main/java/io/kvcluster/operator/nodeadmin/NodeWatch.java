@@ -49,7 +49,7 @@ final class NodeWatch {
         Instant now = clock.instant();
         this.silentSince = now;
         this.dialAt = now;
-        this.state = new WatchState(Liveness.UNKNOWN, now, Optional.empty(), Optional.empty(), Optional.empty());
+        this.state = new WatchState(Liveness.UNKNOWN, now, now, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Any thread. */
@@ -83,7 +83,12 @@ final class NodeWatch {
 
     void acknowledged(Publication publication) {
         state = new WatchState(
-                state.liveness(), state.since(), state.heardAt(), state.report(), Optional.of(publication));
+                state.liveness(),
+                state.since(),
+                state.steadySince(),
+                state.heardAt(),
+                state.report(),
+                Optional.of(publication));
         changed.run();
     }
 
@@ -114,8 +119,14 @@ final class NodeWatch {
         boolean isOther = state.report()
                 .map(before -> !before.withoutLoad().equals(report.withoutLoad()))
                 .orElse(true);
+        boolean steady = state.report().filter(report::hasSameElectionInputsAs).isPresent();
         state = new WatchState(
-                state.liveness(), state.since(), Optional.of(now), Optional.of(report), state.acknowledged());
+                state.liveness(),
+                state.since(),
+                steady ? state.steadySince() : now,
+                Optional.of(now),
+                Optional.of(report),
+                state.acknowledged());
         if (!liveness(Liveness.UP, now) && isOther) {
             changed.run();
         }
@@ -135,7 +146,7 @@ final class NodeWatch {
         if (state.liveness() == liveness) {
             return false;
         }
-        state = new WatchState(liveness, now, state.heardAt(), state.report(), state.acknowledged());
+        state = new WatchState(liveness, now, now, state.heardAt(), state.report(), state.acknowledged());
         changed.run();
         return true;
     }

@@ -225,6 +225,7 @@ public final class SpecRules {
         if (periodic && spec.fsyncIntervalMillis() != null) {
             range("spec.fsyncIntervalMillis", spec.fsyncIntervalMillis(), 1, 10_000);
         }
+        range("spec.electionTimeoutMillis", spec.electionTimeoutOrDefault(), 500, 30_000);
         healing(spec.healing());
     }
 

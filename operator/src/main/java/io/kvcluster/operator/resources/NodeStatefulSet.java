@@ -86,6 +86,9 @@ public final class NodeStatefulSet {
         if (spec.resources() != null) { // pods of a time without this field stay as they are
             asked.put("resources", spec.resources());
         }
+        if (spec.electionTimeoutMillis() != null) {
+            asked.put("electionTimeoutMillis", spec.electionTimeoutMillis());
+        }
         asked.put("podTemplate", spec.podTemplate() == null ? Map.of() : spec.podTemplate());
         return Hashing.sha256()
                 .hashString(Serialization.asJson(asked), StandardCharsets.UTF_8)
@@ -252,6 +255,10 @@ public final class NodeStatefulSet {
         environment.add(new EnvVar("KV_DURABILITY", durability(spec), null));
         environment.add(new EnvVar("KV_PARTITIONS", String.valueOf(partitions), null));
         environment.add(new EnvVar(DRAIN, String.valueOf(DRAIN_MILLIS), null));
+        if (spec.electionTimeoutMillis() != null) { // only when set, so that existing pod templates do not change
+            environment.add(
+                    new EnvVar("KV_ELECTION_TIMEOUT_MILLIS", String.valueOf(spec.electionTimeoutMillis()), null));
+        }
         return environment;
     }
 

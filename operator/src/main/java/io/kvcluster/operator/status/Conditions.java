@@ -10,9 +10,6 @@ import io.kvcluster.operator.observation.Check.Effect;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Delays;
-import io.kvcluster.operator.resources.Labels;
-import io.kvcluster.proto.ring.Mode;
-import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -81,37 +78,15 @@ final class Conditions {
         if (ring.isEmpty() || health.isEmpty()) {
             return make("Available", false, "NoRing", "the cluster has no ring yet: no partition has an owner");
         }
-        if (health.get().withoutQuorum() > 0
-                && ring.get().table().getMode() == Mode.SINGLE_LEADER
-                && health.get().leader().isEmpty()) {
-            return make("Available", false, "NoLeader", noLeader(ring.get(), health.get()));
-        }
-        if (health.get().withoutQuorum() > 0) {
-            return make(
-                    "Available",
-                    false,
-                    "QuorumLost",
-                    health.get().withoutQuorum() + " of " + ring.get().partitions()
-                            + " partitions have too few live replicas for their quorums; not serving: "
-                            + health.get().missingNames());
+        Optional<Problem> outage = health.get().outage();
+        if (outage.isPresent()) {
+            return make("Available", false, outage.get().reason(), outage.get().message());
         }
         return make(
                 "Available",
                 true,
                 "QuorumsServed",
                 "all " + ring.get().partitions() + " partitions can serve their quorums");
-    }
-
-    private static String noLeader(Ring ring, Health health) {
-        int replicas = ring.replicas(0).size();
-        int copies = ring.write(0);
-        String votes = "no member leads: " + QuorumNeeds.votes(replicas, copies) + " of " + replicas + " elect one";
-        return (health.missing().isEmpty() ? votes : votes + ". Missing: " + health.missingNames())
-                + (copies > replicas / 2
-                        ? ""
-                        : ". With quorums.write " + copies
-                                + " a member that is down may alone hold the last writes. It ends when that one serves again; if its disk is gone for good, annotate the KvCluster with "
-                                + Labels.REPLACE_STORE + "=<its storeId>");
     }
 
     Condition progressing(boolean working, List<Wait> waits, Optional<Operation> operation) {
@@ -159,6 +134,10 @@ final class Conditions {
                     "not serving: " + health.get().missingNames() + "; "
                             + health.get().underReplicated()
                             + " partitions have fewer live replicas than copies. It ends when they serve again");
+        }
+        Optional<Problem> problem = health.flatMap(known -> known.impairment().or(known::outage));
+        if (problem.isPresent()) {
+            return make("Degraded", true, problem.get().reason(), problem.get().message());
         }
         return health.isPresent()
                 ? make("Degraded", false, "FullyReplicated", "every replica of every partition is live")

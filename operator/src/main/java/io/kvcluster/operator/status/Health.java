@@ -1,39 +1,71 @@
 package io.kvcluster.operator.status;
 
 import io.kvcluster.operator.nodeadmin.NodeReport;
+import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.operator.observation.ReplicaStates;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.Mode;
-import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The partitions that live members can serve. A partition that moves is served by its old and its new replicas: writes need both.
+ * The health of a cluster that has a ring.
  *
  * @param missing members that do not serve; a member that is about to join is not missing yet
  * @param underReplicated partitions of which a replica that reads ask is down
- * @param withoutQuorum partitions that cannot serve level quorum, or level eventual
+ * @param outage the reason why requests fail at a level that is in use; empty if all partitions serve
+ * @param impairment a problem of members that are reachable
  * @param leader the member that takes all writes; empty while there is none, and when every member takes them
  */
-record Health(List<Member> missing, int underReplicated, int withoutQuorum, Optional<Member> leader) {
-    static Health of(Observation world, Ring ring) {
+record Health(
+        List<Member> missing,
+        int underReplicated,
+        Optional<Problem> outage,
+        Optional<Problem> impairment,
+        Optional<Member> leader) {
+
+    /** @param wasAvailable according to the previous status */
+    static Health of(Observation world, Ring ring, boolean wasAvailable) {
+        ReplicaStates states = new ReplicaStates(world, ring);
+        Optional<Member> leader = leader(world, ring);
+        PartitionCheck.Cluster cluster = new PartitionCheck.Cluster(usesRaft(states), leader.isPresent(), wasAvailable);
         int under = 0;
-        int without = 0;
+        List<Outage> outages = new ArrayList<>();
         for (int p = 0; p < ring.partitions(); p++) {
-            boolean whole = ring.readers(p).stream().allMatch(world::isServing);
-            under += whole ? 0 : 1;
-            without += servesQuorums(world, ring, p) ? 0 : 1;
+            under += ring.readers(p).stream().allMatch(world::isServing) ? 0 : 1;
+            PartitionCheck.of(states, cluster, p).ifPresent(outages::add);
         }
         return new Health(
                 ring.members().stream()
                         .filter(member -> isMissing(world, member))
                         .toList(),
                 under,
-                without,
-                leader(world, ring));
+                OutageReport.of(world, ring, outages).or(() -> withoutEndpoints(world)),
+                MemberProblem.summary(states),
+                leader);
+    }
+
+    private static boolean usesRaft(ReplicaStates states) {
+        Ring ring = states.ring();
+        return ring.table().getMode() == Mode.SINGLE_LEADER
+                || "strong".equals(ring.defaults().getConsistency())
+                || ring.members().stream()
+                        .flatMap(member -> states.health(member).stream())
+                        .anyMatch(PartitionHealth::usesRaft);
+    }
+
+    private static Optional<Problem> withoutEndpoints(Observation world) {
+        return world.pods().values().stream().anyMatch(PodView::isReady)
+                ? Optional.empty()
+                : Optional.of(Problem.of(
+                        "PodsNotReady",
+                        "the nodes serve, but no pod is ready, so the client Service has no endpoints",
+                        "check the pods' readiness with kubectl describe pod"));
     }
 
     private static Optional<Member> leader(Observation world, Ring ring) {
@@ -46,22 +78,7 @@ record Health(List<Member> missing, int underReplicated, int withoutQuorum, Opti
                         .findFirst();
     }
 
-    private static boolean servesQuorums(Observation world, Ring ring, int p) {
-        long live = ring.replicas(p).stream().filter(world::isServing).count();
-        if (ring.hasSingleLeader(p) && !ring.moves(p)) {
-            return live >= QuorumNeeds.underLeader(ring.replicas(p).size(), ring.write(p))
-                    && leader(world, ring).isPresent();
-        }
-        if (live < QuorumNeeds.largest(ring.replicas(p).size(), ring.read(p), ring.write(p))) {
-            return false;
-        }
-        long target = ring.target(p).stream()
-                .filter(member -> world.isServing(member) || (isJoining(member) && isHeard(world, member)))
-                .count();
-        return target >= QuorumNeeds.largest(ring.target(p).size(), ring.targetRead(p), ring.targetWrite(p));
-    }
-
-    private static boolean isMissing(Observation world, Member member) {
+    static boolean isMissing(Observation world, Member member) {
         return !world.isServing(member) && !(isJoining(member) && isHeard(world, member));
     }
 

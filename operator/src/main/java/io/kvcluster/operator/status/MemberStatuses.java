@@ -6,6 +6,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.WatchState;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.operator.observation.ReplicaStates;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
@@ -61,7 +62,17 @@ final class MemberStatuses {
                 live,
                 since(live, old),
                 ring.partitionsOf(member.getStoreId()).size(),
-                world.report(member).map(NodeReport::ringEpoch).orElse(old == null ? null : old.epoch()));
+                world.report(member).map(NodeReport::ringEpoch).orElse(old == null ? null : old.epoch()),
+                problem(ring, member, old));
+    }
+
+    private @Nullable String problem(Ring ring, Member member, @Nullable MemberStatus old) {
+        if (old != null && isKept(member.getName(), old)) {
+            return old.problem();
+        }
+        return MemberProblem.of(new ReplicaStates(world, ring), member)
+                .map(MemberProblem::reason)
+                .orElse(null);
     }
 
     private MemberStatus candidate(String name) {
@@ -78,6 +89,7 @@ final class MemberStatuses {
                 live,
                 since(live, old),
                 0,
+                null,
                 null);
     }
 

@@ -37,7 +37,8 @@ public final class StatusCalculator {
     public static KvClusterStatus of(Observation world, List<Wait> waits, boolean working, MoveProgress progress) {
         KvClusterStatus before = world.cluster().getStatus();
         Optional<Ring> ring = world.ring();
-        Optional<Health> health = ring.map(known -> Health.of(world, known));
+        boolean wasAvailable = before != null && isAvailable(before);
+        Optional<Health> health = ring.map(known -> Health.of(world, known, wasAvailable));
         List<MemberStatus> members = MemberStatuses.of(world, before);
         Conditions conditions = new Conditions(before, generation(world.cluster()), world.now());
         Optional<Operation> operation = OperationStatus.of(world, progress, before);
@@ -123,6 +124,11 @@ public final class StatusCalculator {
     /** Members that the operator hears of, for metrics. */
     public static int liveMembers(KvClusterStatus status) {
         return (int) status.members().stream().filter(MemberStatus::live).count();
+    }
+
+    /** Whether the Available condition is True. */
+    public static boolean isAvailable(KvClusterStatus status) {
+        return is(status.conditions(), "Available");
     }
 
     private static String phase(Observation world, List<Condition> conditions) {

@@ -23,6 +23,7 @@ public final class FakeNodeAdmin implements NodeAdmin {
     private final Map<String, Publication> acknowledged = new HashMap<>();
     private final Map<String, RingCheck> rings = new HashMap<>();
     private final Map<String, PushOutcome> answers = new HashMap<>();
+    private final Map<String, Instant> steadySince = new HashMap<>();
     private final List<NodeTarget> pushedTo = new ArrayList<>();
     private Set<NodeTarget> watched = Set.of();
     private boolean deaf;
@@ -35,6 +36,10 @@ public final class FakeNodeAdmin implements NodeAdmin {
 
     public void liveness(String uid, Liveness value) {
         liveness.put(uid, value);
+    }
+
+    public void steadySince(String uid, Instant instant) {
+        steadySince.put(uid, instant);
     }
 
     public void acknowledgedNothing(String uid) {
@@ -108,6 +113,7 @@ public final class FakeNodeAdmin implements NodeAdmin {
                 new WatchState(
                         liveness.getOrDefault(target.uid(), Liveness.UNKNOWN),
                         LONG_AGO,
+                        steadySince.getOrDefault(target.uid(), LONG_AGO),
                         Optional.of(LONG_AGO),
                         Optional.ofNullable(reports.get(target.uid())),
                         Optional.ofNullable(acknowledged.get(target.uid())))));

@@ -21,6 +21,7 @@ import io.kvcluster.proto.admin.FetchRingResponse;
 import io.kvcluster.proto.admin.GroupStatus;
 import io.kvcluster.proto.admin.NodeAdminServiceGrpc;
 import io.kvcluster.proto.admin.NodeStatus;
+import io.kvcluster.proto.admin.PartitionHealth;
 import io.kvcluster.proto.admin.PeerView;
 import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.PushRingResponse;
@@ -85,6 +86,36 @@ class GrpcNodeAdminTest {
         assertThat(report.ringEpoch()).isEqualTo(1);
         assertThat(report.peers()).containsEntry("bb", true);
         assertThat(state().heardAt()).contains(time.instant());
+    }
+
+    @Test
+    void partitionHealthIsCarriedAndAChangeTriggersAReconciliation() {
+        node.says(report(1));
+        await().until(() -> changes.get() == 1);
+        assertThat(state().report().orElseThrow().health()).isEmpty();
+        node.says(report(1)
+                .setHealth(PartitionHealth.newBuilder()
+                        .addLeaderless(1)
+                        .addIncomplete(2)
+                        .addSuspect(3)
+                        .addStalled(4)
+                        .setUsesRaft(true)));
+        await().until(() -> changes.get() == 2);
+        assertThat(state().report().orElseThrow().health())
+                .contains(new NodeReport.PartitionHealth(Set.of(1), Set.of(2), Set.of(3), Set.of(4), true));
+    }
+
+    @Test
+    void aFinishedRepairRestartsTheSteadyPeriodButLoadDoesNot() {
+        Instant start = time.instant();
+        node.says(report(1).setHealth(PartitionHealth.newBuilder().addSuspect(3)));
+        awaitLiveness(Liveness.UP);
+        time.advance(ofSeconds(1));
+        node.says(report(1).setKeys(7).setHealth(PartitionHealth.newBuilder().addSuspect(3)));
+        await().until(() -> state().report().orElseThrow().load().keys() == 7);
+        assertThat(state().steadySince()).isEqualTo(start);
+        node.says(report(1).setHealth(PartitionHealth.getDefaultInstance()));
+        await().until(() -> state().steadySince().equals(start.plusSeconds(1)));
     }
 
     @Test
@@ -329,6 +360,7 @@ class GrpcNodeAdminTest {
                         TARGET.uid(),
                         new WatchState(
                                 Liveness.UNKNOWN,
+                                time.instant(),
                                 time.instant(),
                                 java.util.Optional.empty(),
                                 java.util.Optional.empty(),

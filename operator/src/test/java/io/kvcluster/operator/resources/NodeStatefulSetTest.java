@@ -254,6 +254,17 @@ class NodeStatefulSetTest {
         assertThat(hash("{replicas: 3, resources: {requests: {cpu: 1}}}")).isNotEqualTo(hash("{replicas: 3}"));
     }
 
+    @Test
+    void theElectionTimeoutIsPassedOnlyWhenSet() {
+        assertThat(container(desired("{replicas: 3}", "")).getEnv())
+                .extracting(EnvVar::getName)
+                .doesNotContain("KV_ELECTION_TIMEOUT_MILLIS");
+        assertThat(container(desired("{electionTimeoutMillis: 2000}", "")).getEnv())
+                .contains(new EnvVar("KV_ELECTION_TIMEOUT_MILLIS", "2000", null));
+        assertThat(List.of(hash("{}"), hash("{electionTimeoutMillis: 2000}"), hash("{electionTimeoutMillis: 3000}")))
+                .doesNotHaveDuplicates();
+    }
+
     private static String hash(String spec) {
         return NodeStatefulSet.podHash(World.spec(spec));
     }

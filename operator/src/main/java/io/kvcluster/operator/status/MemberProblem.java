@@ -1,0 +1,105 @@
+package io.kvcluster.operator.status;
+
+import io.kvcluster.operator.nodeadmin.NodeReport;
+import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.observation.ReplicaStates;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.ring.MemberState;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The reasons why a member that the operator reaches does not serve fully, in order of precedence. */
+enum MemberProblem {
+    NOT_SERVING("NotServing", "not serving", "check /health/ready and the log of the pod"),
+    CLOCK_SKEW("ClockSkew", "the clock differs by more than 2s from the majority", "fix time synchronization"),
+    DISCONNECTED(
+            "MembersDisconnected",
+            "some other members are unreachable",
+            "check network policies and connectivity between the pods on the peer port"),
+    DISK_FULL("DiskFull", "the disk is full and puts are refused", "delete keys, or increase spec.storage.size"),
+    SUSPECT(
+            "ReplicasSuspect",
+            "replicas may lack data",
+            "keep all members running until the replicas have been restored"),
+    LEADER_UNKNOWN(
+            "LeaderUnreachable",
+            "some Raft groups have no reachable leader",
+            "check the node's log and its connections to the other members");
+
+    private final String reason;
+    private final String cause;
+    private final String remedy;
+
+    MemberProblem(String reason, String cause, String remedy) {
+        this.reason = reason;
+        this.cause = cause;
+        this.remedy = remedy;
+    }
+
+    String reason() {
+        return reason;
+    }
+
+    /** Empty for a healthy member, and for one that the operator does not reach. */
+    static Optional<MemberProblem> of(ReplicaStates states, Member member) {
+        return states.world()
+                .report(member)
+                .flatMap(report -> Stream.of(values())
+                        .filter(problem -> problem.affects(states, member, report))
+                        .findFirst());
+    }
+
+    /** The first problem that any member has, for the Degraded condition. */
+    static Optional<Problem> summary(ReplicaStates states) {
+        return states.ring().members().stream()
+                .flatMap(member -> of(states, member).stream())
+                .sorted()
+                .findFirst()
+                .map(problem ->
+                        Problem.of(problem.reason, problem.members(states) + ": " + problem.cause, problem.remedy));
+    }
+
+    private String members(ReplicaStates states) {
+        return states.ring().members().stream()
+                .filter(member -> of(states, member).orElse(null) == this)
+                .map(Member::getName)
+                .sorted()
+                .collect(Collectors.joining(", "));
+    }
+
+    private boolean affects(ReplicaStates states, Member member, NodeReport report) {
+        return switch (this) {
+            case NOT_SERVING -> Health.isMissing(states.world(), member);
+            case CLOCK_SKEW -> report.clockOutOfStep();
+            case DISCONNECTED ->
+                isEstablished(states.world(), member)
+                        && states.ring().members().stream()
+                                .anyMatch(other ->
+                                        isEstablished(states.world(), other) && !states.areConnected(member, other));
+            case DISK_FULL -> report.diskFull();
+            case SUSPECT ->
+                report.health()
+                        .map(health -> isReplicaOfAny(states, member, health.suspect())
+                                || isReplicaOfAny(states, member, health.incomplete()))
+                        .orElse(report.suspectPartitions() > 0);
+            case LEADER_UNKNOWN ->
+                report.health()
+                        .filter(health -> isReplicaOfAny(states, member, health.leaderless()))
+                        .isPresent();
+        };
+    }
+
+    /** A joining member is still opening its connections. */
+    private static boolean isEstablished(Observation world, Member member) {
+        return member.getState() != MemberState.JOINING && world.isServing(member);
+    }
+
+    /** A replica that a move is still copying is expected to lack data. */
+    private static boolean isReplicaOfAny(ReplicaStates states, Member member, Set<Integer> partitions) {
+        return partitions.stream()
+                .anyMatch(partition -> partition < states.ring().partitions()
+                        && states.ring().isReplica(partition, member.getStoreId()));
+    }
+}
