@@ -5,6 +5,7 @@ import io.kvcluster.operator.nodeadmin.Liveness;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.operator.observation.ReplicaStates;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
@@ -241,7 +242,7 @@ public final class Rollout {
             example = lack.isPresent() ? lack : example;
         }
         return example.isEmpty()
-                ? Optional.empty()
+                ? ImpairedReplicas.obstacle(new ReplicaStates(world, ring.get()), member.get())
                 : Optional.of(new Wait(
                         Check.QUORUM_RULE,
                         "Pod/" + pod.name(),
@@ -250,7 +251,10 @@ public final class Rollout {
                                 + example.get().partition() + ": "
                                 + example.get().live() + " others live, "
                                 + example.get().required() + " required",
-                        "the other replicas serve and hear of each other again"));
+                        "the other replicas serve and reach each other again. If they are permanently lost, run kubectl kv recover "
+                                + world.key().name()
+                                + "; if the recovery needs the new template, run kubectl delete pod "
+                                + pod.name() + " first"));
     }
 
     /** A partition of which too few replicas would be left. */

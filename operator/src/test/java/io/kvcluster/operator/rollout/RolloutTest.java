@@ -8,10 +8,16 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.kvcluster.operator.nodeadmin.Liveness;
+import io.kvcluster.operator.nodeadmin.NodeReport.Led;
+import io.kvcluster.operator.nodeadmin.NodeReport.Load;
+import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.NodeStatefulSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -308,6 +314,60 @@ class RolloutTest {
                                 .endMetadata()
                                 .build());
         assertThat(held(stale).name()).isEqualTo("TemplateNotApplied");
+    }
+
+    @Test
+    void aSuspectReplicaRestartsBeforeTheReplicasThatServeItsReads() {
+        World world = changed().edit("demo-2", report -> report.health = health(Set.of(), Set.of(), Set.of(7)));
+        assertThat(restarted(world)).isEqualTo("demo-2");
+        assertThat(held(updated(world, "demo-2")).why()).contains("partition 7", "can serve reads");
+        assertThat(restarted(world.serve("demo-2"))).isEqualTo("demo-0");
+    }
+
+    @Test
+    void noCompleteReplicaRestartsWhileALeaderRestoresAnIncompleteOne() {
+        World world = updated(changed(), "demo-2")
+                .edit("demo-2", report -> report.health = health(Set.of(), Set.of(7), Set.of()))
+                .load("demo-0", new Load(0, 0, 0, 0, 0, 0, Map.of(7, new Led(1, 1, 0))));
+        assertThat(held(world).why()).contains("partition 7", "elect a Raft leader");
+    }
+
+    @Test
+    void groupsThatAlreadyHaveNoLeaderDoNotBlockAnUpgrade() {
+        World world = changed();
+        world.expectedPods()
+                .forEach(pod -> world.edit(pod, report -> report.health = health(Set.of(7), Set.of(7), Set.of(7))));
+        assertThat(restarted(world)).isEqualTo("demo-0");
+        assertThat(restarted(updated(world, "demo-0"))).isEqualTo("demo-1");
+    }
+
+    @Test
+    void oneFullDiskHoldsTheOtherPodsButAllFullDisksHoldNone() {
+        World world = updated(changed(), "demo-2").edit("demo-2", report -> report.diskFull = true);
+        assertThat(held(world).remedy()).contains("spec.storage.size");
+        world.edit("demo-0", report -> report.diskFull = true).edit("demo-1", report -> report.diskFull = true);
+        assertThat(restarted(world)).isEqualTo("demo-0");
+    }
+
+    @Test
+    void aRestartedPodMustReachTheReplicaThatStaysUp() {
+        World world = World.settled("{replicas: 5}")
+                .withSpec("{replicas: 5, image: 'node:2'}")
+                .objectsAsDesired();
+        updated(world, "demo-0").edit("demo-0", report -> report.peers.replaceAll((_, _) -> false));
+        assertThat(held(world).why()).contains("reach each other");
+    }
+
+    @Test
+    void theLastSurvivorIsNotRestartedAndTheRemedyNamesTheRecovery() {
+        World world = changed().store("demo-1", "00000000deadbee1").store("demo-2", "00000000deadbee2");
+        updated(updated(world, "demo-1"), "demo-2");
+        assertThat(held(world).remedy()).contains("kubectl kv recover demo", "kubectl delete pod demo-0");
+    }
+
+    private static Optional<PartitionHealth> health(
+            Set<Integer> leaderless, Set<Integer> incomplete, Set<Integer> suspect) {
+        return Optional.of(new PartitionHealth(leaderless, incomplete, suspect, Set.of(), true));
     }
 
     private static String restarted(World world) {
