@@ -128,6 +128,48 @@ groups:
         annotations:
           summary: "Replicas of {{ $labels.cluster }} in {{ $labels.namespace }} may differ, and no exchange ends"
           description: "Exchanges are due and none succeeds: see the Repair row of kvstore-consistency and the nodes' logs."
+      - alert: KvGroupsWithoutLeader
+        expr: kvstore_groups_without_leader > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} in {{ $labels.namespace }} has Raft groups without a leader"
+          description: "Strong, conditional and single-leader requests for these partitions fail on this node. The KvCluster's Available condition shows whether the whole cluster is affected. See docs/concepts/failure-modes.md."
+      - alert: KvGroupsStalled
+        expr: kvstore_groups_stalled > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} in {{ $labels.namespace }} leads Raft groups that cannot commit"
+          description: "Too few followers are reachable or store new entries. Check their disks and the network. See docs/concepts/failure-modes.md."
+      - alert: KvGroupsIncomplete
+        expr: kvstore_groups_incomplete > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} in {{ $labels.namespace }} has Raft replicas that lost data and have not been restored"
+          description: "Another failure can leave these groups without a leader. Keep all members running, and check whether the Available condition reports RecoveryRequired. See docs/concepts/failure-modes.md."
+      - alert: KvRaftMemoryHigh
+        expr: kvstore_raft_memory_bytes / kvstore_raft_memory_limit_bytes > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} in {{ $labels.namespace }} uses more than 90% of its Raft memory budget"
+          description: "Writes through Raft are refused when the budget is exhausted. Look for slow or missing followers, or give the pods more memory. See docs/concepts/failure-modes.md."
+      - alert: KvWritesDiscarded
+        expr: increase(kvstore_writes_discarded_total[10m]) > 0
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} in {{ $labels.namespace }} discarded acknowledged writes"
+          description: "A write at level one or local lost to a value written at level strong, although its timestamp was later. Write such keys at level quorum or strong. See docs/concepts/failure-modes.md."
+      - alert: KvClusterUnavailable
+        expr: kvcluster_operator_available == 0 unless kvcluster_operator_stopped > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} in {{ $labels.namespace }} is unavailable"
+          description: "Some partitions cannot serve a consistency level that is in use. The Available condition gives the cause and the remedy: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}. See docs/concepts/failure-modes.md."
       - alert: KvOperatorMemberLost
         expr: kvcluster_operator_members_live < kvcluster_operator_members unless kvcluster_operator_stopped > 0
         for: 10m

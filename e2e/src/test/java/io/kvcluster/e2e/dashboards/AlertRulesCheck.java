@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class AlertRulesCheck {
     private static final Duration SCRAPES = Duration.ofSeconds(30);
 
-    /** One cluster that somebody stopped, one that misses a member, and one that is well. */
+    /** One cluster that somebody stopped, one that misses a member, one that is unavailable, and one that is healthy. */
     private static final String OPERATOR = """
             # TYPE kvcluster_operator_members gauge
             kvcluster_operator_members{namespace="a",cluster="stopped"} 3
@@ -35,10 +35,30 @@ final class AlertRulesCheck {
             kvcluster_operator_stopped{namespace="a",cluster="stopped"} 1
             kvcluster_operator_stopped{namespace="a",cluster="short"} 0
             kvcluster_operator_stopped{namespace="a",cluster="well"} 0
+            kvcluster_operator_stopped{namespace="a",cluster="failing"} 0
+            # TYPE kvcluster_operator_available gauge
+            kvcluster_operator_available{namespace="a",cluster="stopped"} 0
+            kvcluster_operator_available{namespace="a",cluster="short"} 1
+            kvcluster_operator_available{namespace="a",cluster="well"} 1
+            kvcluster_operator_available{namespace="a",cluster="failing"} 0
+            """;
+
+    /** A node with every Raft problem, and a healthy one. */
+    private static final String NODES = """
+            kvstore_groups_without_leader{cluster="failing"} 2
+            kvstore_groups_without_leader{cluster="well"} 0
+            kvstore_groups_stalled{cluster="failing"} 1
+            kvstore_groups_stalled{cluster="well"} 0
+            kvstore_groups_incomplete{cluster="failing"} 2
+            kvstore_groups_incomplete{cluster="well"} 0
+            kvstore_raft_memory_bytes{cluster="failing"} 95
+            kvstore_raft_memory_bytes{cluster="well"} 50
+            kvstore_raft_memory_limit_bytes{cluster="failing"} 100
+            kvstore_raft_memory_limit_bytes{cluster="well"} 100
             """;
 
     @Test
-    void aClusterThatIsStoppedOnPurposeIsNotMissed(@TempDir Path folder) throws IOException {
+    void alertsFireForFailingClustersAndNotForHealthyOrStoppedOnes(@TempDir Path folder) throws IOException {
         Path binary = Path.of(Settings.text("prometheus").orElse("/usr/bin/prometheus"));
         HttpServer operator = operator();
         String address = "127.0.0.1:" + operator.getAddress().getPort();
@@ -54,7 +74,14 @@ final class AlertRulesCheck {
                         .forEach(sample -> told.add(alert.where() + " "
                                 + sample.at("/metric/cluster").asText()));
             }
-            assertThat(told).containsExactly("KvOperatorMemberLost short");
+            assertThat(told)
+                    .containsExactly(
+                            "KvClusterUnavailable failing",
+                            "KvGroupsIncomplete failing",
+                            "KvGroupsStalled failing",
+                            "KvGroupsWithoutLeader failing",
+                            "KvOperatorMemberLost short",
+                            "KvRaftMemoryHigh failing");
         } finally {
             operator.stop(0);
         }
@@ -63,7 +90,7 @@ final class AlertRulesCheck {
     private static HttpServer operator() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/metrics", exchange -> {
-            byte[] text = OPERATOR.getBytes(StandardCharsets.UTF_8);
+            byte[] text = (OPERATOR + NODES).getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
             exchange.sendResponseHeaders(200, text.length);
             exchange.getResponseBody().write(text);

@@ -66,6 +66,11 @@ class ObservabilityTest {
                         "kvstore_corrupt_records_repaired_total",
                         "kvstore_resolver_failures_total",
                         "kvstore_compaction_freed_bytes_total",
+                        "kvstore_groups_without_leader",
+                        "kvstore_groups_stalled",
+                        "kvstore_groups_incomplete",
+                        "kvstore_raft_memory_bytes",
+                        "kvstore_writes_discarded_total",
                         "kvstore_log_live_ratio");
     }
 

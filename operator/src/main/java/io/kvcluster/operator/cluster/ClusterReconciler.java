@@ -106,6 +106,7 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         if (effectiveSpec.spec().isEmpty()) {
             KvClusterStatus invalid = StatusCalculator.invalid(cluster, effectiveSpec, started);
             lastPasses.reported(ClusterKey.of(cluster), invalid, started);
+            metrics.cluster(ClusterKey.of(cluster), invalid, false);
             return leads.getAsBoolean() ? report(cluster, invalid, context, SETTLED) : nothing();
         }
         Observation world = observer.observe(cluster, effectiveSpec, caches(context));

@@ -19,6 +19,7 @@ public final class OperatorMetrics {
     private final Gauge membersLive;
     private final Gauge underReplicated;
     private final Gauge stopped;
+    private final Gauge available;
 
     public OperatorMetrics(PrometheusRegistry registry) {
         reconciliation = Histogram.builder()
@@ -57,6 +58,11 @@ public final class OperatorMetrics {
                 .help("1 while spec.stopped keeps all pods away, else 0.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
+        available = Gauge.builder()
+                .name("kvcluster_operator_available")
+                .help("1 while the Available condition is True, else 0.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
     }
 
     void reconciled(String outcome, Duration duration) {
@@ -80,10 +86,11 @@ public final class OperatorMetrics {
                 .labelValues(namespace, name)
                 .set(status.ring() == null ? 0 : status.ring().underReplicatedPartitions());
         stopped.labelValues(namespace, name).set(isStopped ? 1 : 0);
+        available.labelValues(namespace, name).set(StatusCalculator.isAvailable(status) ? 1 : 0);
     }
 
     void forget(ClusterKey cluster) {
-        List.of(members, membersLive, underReplicated, stopped)
+        List.of(members, membersLive, underReplicated, stopped, available)
                 .forEach(gauge -> gauge.remove(cluster.namespace(), cluster.name()));
     }
 }

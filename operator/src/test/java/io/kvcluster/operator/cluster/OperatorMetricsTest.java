@@ -51,6 +51,16 @@ class OperatorMetricsTest {
         assertThat(ofClusters()).isEmpty();
     }
 
+    @Test
+    void theAvailableConditionIsExported() {
+        ClusterKey key = ClusterKey.of(world.cluster());
+        metrics.cluster(key, status, false);
+        assertThat(ofClusters()).containsEntry("kvcluster_operator_available", 1.0);
+        world.dead("demo-1").dead("demo-2");
+        metrics.cluster(key, StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Arrived()), false);
+        assertThat(ofClusters()).containsEntry("kvcluster_operator_available", 0.0);
+    }
+
     private Map<String, Double> ofClusters() {
         Map<String, Double> values = new TreeMap<>();
         for (MetricSnapshot snapshot : registry.scrape()) {
