@@ -125,19 +125,20 @@ bench-regression: node-classes ## CPU and allocations per operation beside docs/
 
 # Many seeds of the simulations, or one with its trace: make sim SEEDS=5000, make sim SEED=41. MOVES=1: only the one with ring changes and
 # healing among the faults; MOVES=0: only the one without. MODES=1: only the one in which a single leader comes and goes.
+# RECOVERY=1: only the one with disasters and forced recoveries.
 SEEDS ?= 1000
 FIRST ?= 1
 SIM_STILL = $(if $(RAFT),$(if $(filter 0,$(RAFT)),STILL,GROUPS),STILL$(comma)GROUPS)
 SIM_MOVING = $(if $(RAFT),$(if $(filter 0,$(RAFT)),MOVING,MOVING_GROUPS),MOVING$(comma)MOVING_GROUPS)
 SIM_ONE = $(if $(filter-out 0,$(MOVES)),$(if $(filter-out 0,$(RAFT)),MOVING_GROUPS,MOVING),$(if $(filter-out 0,$(RAFT)),GROUPS,STILL))
 SIM_MANY = $(if $(MOVES),$(if $(filter 0,$(MOVES)),$(SIM_STILL),$(SIM_MOVING)),$(SIM_STILL)$(comma)$(SIM_MOVING))
-SIM_ALL = $(SIM_MANY)$(if $(MOVES)$(RAFT),,$(comma)MODES)
-SIM_KINDS = $(if $(filter-out 0,$(MODES)),MODES,$(if $(filter command line,$(origin SEED)),$(SIM_ONE),$(SIM_ALL)))
+SIM_ALL = $(SIM_MANY)$(if $(MOVES)$(RAFT),,$(comma)MODES$(comma)RECOVERY)
+SIM_KINDS = $(if $(filter-out 0,$(RECOVERY)),RECOVERY,$(if $(filter-out 0,$(MODES)),MODES,$(if $(filter command line,$(origin SEED)),$(SIM_ONE),$(SIM_ALL))))
 comma := ,
 SIM_CLASSPATH = storage-node/target/test-classes:storage-node/target/classes:$$(cat storage-node/target/sim.classpath)
 
 .PHONY: sim
-sim: jdk ## whole clusters in virtual time: SEEDS=5000 (from FIRST=1) runs many on all processors, without and with ring changes, and with Raft groups; SEED=41 replays one with its trace; MOVES=1 or 0, RAFT=1 or 0, MODES=1: those alone
+sim: jdk ## whole clusters in virtual time: SEEDS=5000 (from FIRST=1) runs many on all processors, without and with ring changes, and with Raft groups; SEED=41 replays one with its trace; MOVES=1 or 0, RAFT=1 or 0, MODES=1, RECOVERY=1: those alone
 	@$(MVN) -q test-compile dependency:build-classpath -pl storage-node -am -Dmdep.outputFile=target/sim.classpath
 	@$(JAVA_HOME)/bin/java -Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.log=OFF \
 	  -cp "$(SIM_CLASSPATH)" io.kvcluster.node.simulation.SimRuns $(SIM_KINDS) $(if $(filter command line,$(origin SEED)),SEED $(SEED),SEEDS $(SEEDS) $(FIRST))

@@ -26,6 +26,7 @@ public final class SimNetwork<F> {
     private final Set<Direction> partitioned = new HashSet<>();
     private final Map<Direction, Long> slow = new HashMap<>();
     private final List<SimLink<F>> links = new ArrayList<>();
+    private Set<String> isolated = Set.of();
     private long minDelayNanos = 100_000;
     private long maxDelayNanos = 1_000_000;
     private int window = 16;
@@ -91,6 +92,12 @@ public final class SimNetwork<F> {
         partitioned.remove(new Direction(a, b));
         partitioned.remove(new Direction(b, a));
         between(a, b).forEach(SimLink::resume);
+    }
+
+    /** Until the next call these addresses reach only each other, whichever addresses join later. {@link #heal} does not end it. */
+    public void isolate(List<String> addresses) {
+        isolated = Set.copyOf(addresses);
+        List.copyOf(links).forEach(SimLink::resume);
     }
 
     /** Frames from one address to another take so much longer; 0 ends it. */
@@ -175,7 +182,8 @@ public final class SimNetwork<F> {
     }
 
     boolean isPartitioned(String a, String b) {
-        return !partitioned.isEmpty() && partitioned.contains(new Direction(a, b));
+        return (!partitioned.isEmpty() && partitioned.contains(new Direction(a, b)))
+                || (!isolated.isEmpty() && isolated.contains(a) != isolated.contains(b));
     }
 
     long delay(String from, String to) {

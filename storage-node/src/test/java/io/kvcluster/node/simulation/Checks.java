@@ -45,10 +45,15 @@ final class Checks {
                 .findFirst();
     }
 
+    /** The one check that remains where acknowledged writes may be lost: no read returns a value that no client wrote. */
+    static Optional<String> inventedValue(List<SimOperation> operations) {
+        return operations.isEmpty() ? Optional.empty() : judged(VALUES).violation(operations);
+    }
+
     private List<KeyCheck> checksOf(KeyKind kind) {
         return switch (kind) {
             case REGISTER -> List.of(judged(REGISTERS));
-            case STRONG ->
+            case STRONG, RAFT ->
                 List.of(
                         operations -> judged(REGISTERS).violation(CompareAndSetCheck.withReads(operations)),
                         new CompareAndSetCheck());

@@ -100,7 +100,7 @@ final class Clients {
 
     /** All use the same few, and soon others: so groups take keys over again and again while quorums write them. */
     private String keyOfTheMoment() {
-        String key = KeyKind.strong((int) (cluster.world.nanos() / (KEY_MILLIS * MILLIS)));
+        String key = KeyKind.strong(cluster.plan.policy(), (int) (cluster.world.nanos() / (KEY_MILLIS * MILLIS)));
         if (!keys.contains(key)) {
             keys.add(key);
         }
@@ -132,10 +132,12 @@ final class Clients {
         return new SimOperation.Request(
                 key,
                 action,
-                kind.level(random.nextInt(10)),
+                kind == KeyKind.RAFT && !(action instanceof Action.Get)
+                        ? ConsistencyLevel.STRONG
+                        : kind.level(random.nextInt(10)),
                 context,
                 expires ? TTL_MILLIS[random.nextInt(TTL_MILLIS.length)] : 0,
-                kind == KeyKind.STRONG && !(action instanceof Action.Get) && random.nextInt(2) == 0
+                kind.hasConditions() && !(action instanceof Action.Get) && random.nextInt(2) == 0
                         ? versions.get(client + key)
                         : null);
     }
@@ -213,7 +215,7 @@ final class Clients {
     /** Some are so large that reads ask for digests; few where many may stand side by side, for a segment must hold them all. */
     private byte[] bytes(SimOperation put) {
         boolean large = switch (cluster.plan.policy()) {
-            case LAST_WRITER_WINS, GROUPS, MODES -> put.id % 23 == 0;
+            case LAST_WRITER_WINS, GROUPS, MODES, RECOVERY -> put.id % 23 == 0;
             case SIBLINGS, CHANGING -> put.id % 97 == 0;
             case CUSTOM -> false;
         };
@@ -252,6 +254,15 @@ final class Clients {
                     answered.accept(operation);
                 }));
         return () -> left[0];
+    }
+
+    /** The most recent operation that failed, for the report of a run that makes no progress. */
+    String lastFailure() {
+        return operations.reversed().stream()
+                .filter(operation -> operation.outcome != null && !operation.answeredRead() && !operation.acknowledged())
+                .map(SimOperation::told)
+                .findFirst()
+                .orElse("");
     }
 
     /** A write and then a read of each of some keys at quorum, until they are answered. @return hears how many are left */

@@ -216,11 +216,22 @@ final class Faults {
 
     /** Everything that still lasts is over; machines that can start do, but for the one that is left away. */
     void stop(Optional<SimMachine> leftAway) {
+        stop(leftAway, true);
+    }
+
+    /** As {@link #stop}, but full disks stay full. */
+    void stopWithoutFreeingSpace() {
+        stop(Optional.empty(), false);
+    }
+
+    private void stop(Optional<SimMachine> leftAway, boolean freeSpace) {
         stopped = true;
         cluster.trace.say("faults", () -> "stop");
         cluster.network.lossPerMillion(0);
         for (SimMachine machine : cluster.machines) {
-            machine.fill(false);
+            if (freeSpace) {
+                machine.fill(false);
+            }
             machine.disk.forcesWell();
             machine.timed.forceNanos(200_000);
             machine.resume();

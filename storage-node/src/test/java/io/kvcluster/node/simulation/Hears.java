@@ -1,5 +1,6 @@
 package io.kvcluster.node.simulation;
 
+import io.kvcluster.node.NodeCore;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.consensus.GroupEvents;
@@ -39,6 +40,10 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
     @Override
     public void led(int partition, @Nullable String leader, Term term) {
         cluster.trace.say(machine.name, () -> "partition " + partition + " is led by " + leader + " in term " + term);
+        NodeCore core = machine.core();
+        if (core != null && core.store().identity().storeIdText().equals(leader)) {
+            cluster.led(machine.name, partition);
+        }
         cluster.reachedIf(leader != null && term.election() > 2, Mark.LEADER_CHANGED);
     }
 

@@ -18,6 +18,8 @@ enum KeyKind {
     SIBLINGS("sib"),
     /** Strong, with compare-and-set, quorum and all: one linearizable register whoever decides on it. */
     STRONG("str"),
+    /** As {@link #STRONG}, but every write is at strong, so the Raft log holds it whatever the durability is. */
+    RAFT("raft"),
     /** Eventual to all, under a resolver that gives the union: nothing is ever taken away. */
     SET("set");
 
@@ -42,8 +44,12 @@ enum KeyKind {
     }
 
     /** One of many keys that groups take over. */
-    static String strong(int number) {
-        return STRONG.prefix + "-at-" + number;
+    static String strong(Policy policy, int number) {
+        return (policy == Policy.RECOVERY && number % 2 == 0 ? RAFT : STRONG).prefix + "-at-" + number;
+    }
+
+    boolean hasConditions() {
+        return this == STRONG || this == RAFT;
     }
 
     /** In the order in which a plan takes them, from some place on. */
@@ -53,6 +59,7 @@ enum KeyKind {
             case CHANGING -> List.of("reg-0", "any-0", "ev-0", "reg-1", "any-1", "reg-2");
             case SIBLINGS -> List.of("sib-0", "sib-1", "sib-2", "sib-3", "sib-4", "sib-5");
             case GROUPS, MODES -> List.of("str-0", "str-1", "reg-0", "str-2", "ttl-0", "str-3");
+            case RECOVERY -> List.of("raft-0", "reg-0", "raft-1", "str-0", "raft-2", "reg-1");
             case CUSTOM -> List.of("set-0", "set-1", "set-2", "set-3", "set-4", "set-5");
         };
     }
@@ -65,7 +72,7 @@ enum KeyKind {
     @Nullable ConsistencyLevel level(int dice) {
         return switch (this) {
             case REGISTER, EXPIRING -> dice < 8 ? ConsistencyLevel.QUORUM : ConsistencyLevel.ALL;
-            case STRONG ->
+            case STRONG, RAFT ->
                 switch (dice) {
                     case 0, 1, 2 -> ConsistencyLevel.STRONG;
                     case 3, 4, 5, 6, 7, 8 -> ConsistencyLevel.QUORUM;

@@ -113,7 +113,29 @@ enum Mark {
     RETURNED_AND_JOINED_ANEW,
     BRAKE_ONE_AT_A_TIME,
     BRAKE_TOO_FEW_SOUND,
-    BRAKE_SO_MANY_AN_HOUR;
+    BRAKE_SO_MANY_AN_HOUR,
+    // disasters and recovery
+    POWER_LOST_ON_MINORITY,
+    POWER_LOST_ON_MAJORITY,
+    POWER_LOST_ON_ALL,
+    LEADER_DAMAGED,
+    LEADER_DAMAGED_WITH_WRITE_ONE,
+    FOLLOWER_DAMAGED_WITH_WRITE_ONE,
+    SEVERAL_LOGS_DAMAGED,
+    DAMAGE_HEALED_WITHOUT_HELP,
+    MAJORITY_OF_VOLUMES_LOST,
+    VOLUMES_REPLACED_WITHOUT_HELP,
+    RECOVERY_ASKED_BY_GROUP,
+    RECOVERY_ASKED_FOR_VOLUMES,
+    FORCED_RECOVERY_LEADERLESS,
+    FORCED_RECOVERY_SINGLE_LEADER,
+    EXCLUDED_MEMBERS_RETURNED,
+    DELETED_WHILE_ALL_DISKS_FULL,
+    QUORUMS_CHANGED_WHILE_MEMBER_DOWN,
+    WROTE_WITH_LOWERED_QUORUM,
+    RECOVERED_WITH_FACTOR_ONE,
+    RECOVERED_WITH_FACTOR_TWO,
+    RECOVERED_WITH_FACTOR_FIVE;
 
     private static final Set<Mark> GROUPS = EnumSet.of(
             REFUSED_VERSION_MISMATCH,
@@ -127,6 +149,8 @@ enum Mark {
     private static final Set<Mark> MODES = EnumSet.range(LED_BY_ONE, COPIES_OF_A_WRITE_CHANGED);
 
     private static final Set<Mark> MOVES = EnumSet.range(COPIED, BRAKE_SO_MANY_AN_HOUR);
+
+    private static final Set<Mark> RECOVERY = EnumSet.range(POWER_LOST_ON_MINORITY, RECOVERED_WITH_FACTOR_FIVE);
 
     /** Those that some of thousands of seeds reach, but not some of the few that every build runs. */
     private static final Set<Mark> RARE = EnumSet.of(
@@ -148,6 +172,7 @@ enum Mark {
         Set<Mark> still = EnumSet.complementOf(EnumSet.copyOf(MOVES));
         still.removeAll(GROUPS);
         still.removeAll(MODES);
+        still.removeAll(RECOVERY);
         return still;
     }
 
@@ -164,6 +189,11 @@ enum Mark {
     /** What runs with moves must reach beside it. */
     static Set<Mark> moves() {
         return EnumSet.copyOf(MOVES);
+    }
+
+    /** What runs with a disaster must reach. */
+    static Set<Mark> recovery() {
+        return EnumSet.copyOf(RECOVERY);
     }
 
     boolean isRare() {

@@ -288,16 +288,11 @@ final class MoveScript {
 
     /** Waits until the partition's group has one. */
     SimMachine leader(int partition) {
-        await("the group has a leader", () -> cluster.machines.stream().anyMatch(each -> leads(each, partition)));
+        await("the group has a leader", () -> cluster.machines.stream().anyMatch(each -> each.leads(partition)));
         return cluster.machines.stream()
-                .filter(each -> leads(each, partition))
+                .filter(each -> each.leads(partition))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static boolean leads(SimMachine machine, int partition) {
-        NodeCore core = machine.core();
-        return core != null && core.groups().led().stream().anyMatch(group -> group.partition() == partition);
     }
 
     Key keyOf(int partition) {

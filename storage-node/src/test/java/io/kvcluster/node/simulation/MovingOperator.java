@@ -54,6 +54,7 @@ final class MovingOperator {
     private final Set<String> returnedWithRecords = new TreeSet<>();
     private final GivingUp givingUp;
     private @Nullable Ring ring;
+    private List<RingMachine.Wait> waits = List.of();
     private boolean changing = true;
     private boolean settled;
     private boolean held;
@@ -165,6 +166,18 @@ final class MovingOperator {
     /** Nothing is left to do. */
     boolean settled() {
         return settled;
+    }
+
+    /** Why the last reconciliation could not do everything. */
+    List<RingMachine.Wait> waits() {
+        return waits;
+    }
+
+    /** The brakes keep a member in the ring that the operator wants to replace. */
+    boolean holdsReplacement() {
+        return waits.stream()
+                .anyMatch(wait ->
+                        wait instanceof RingMachine.MemberWait && wait.why().startsWith("is not given up"));
     }
 
     @Nullable Ring ring() {
@@ -315,9 +328,7 @@ final class MovingOperator {
     }
 
     private void boot() {
-        long running =
-                cluster.machines.stream().filter(machine -> !machine.gone).count();
-        for (long more = members - running; more > 0; more--) {
+        for (int more = members - cluster.members().size(); more > 0; more--) {
             Optional<SimMachine> earlier =
                     cluster.machines.stream().filter(machine -> machine.gone).findFirst();
             earlier.ifPresentOrElse(SimMachine::renew, () -> {
@@ -366,6 +377,7 @@ final class MovingOperator {
     private boolean isOutside(Ring now, SimMachine machine, NodeCore core) {
         String storeId = core.store().identity().storeIdText();
         return !machine.gone
+                && !now.isExcluded(storeId)
                 && heard.contains(storeId)
                 && now.member(storeId).isEmpty()
                 && now.members().stream()
@@ -426,7 +438,7 @@ final class MovingOperator {
     }
 
     private void noteWaits(RingMachine.Next next) {
-        List<RingMachine.Wait> waits = switch (next) {
+        waits = switch (next) {
             case RingMachine.Changed changed -> changed.waits();
             case RingMachine.Waiting waiting -> waiting.waits();
             case RingMachine.Settled _, RingMachine.Refused _ -> List.of();

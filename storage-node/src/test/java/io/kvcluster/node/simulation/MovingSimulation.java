@@ -1,11 +1,9 @@
 package io.kvcluster.node.simulation;
 
-import io.kvcluster.node.NodeCore;
 import io.kvcluster.node.command.ConsistencyLevel;
-import io.kvcluster.node.membership.Membership;
 import io.kvcluster.ring.Ring;
 import java.util.EnumSet;
-import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -121,12 +119,20 @@ final class MovingSimulation {
         await("every client is done", 5 * LIVENESS_SECONDS, clients::finished);
         faults.stop(Optional.empty());
         operator.settle();
-        await("every move has ended and every copy is where the ring says", LIVENESS_SECONDS, this::converged);
+        Convergence convergence = new Convergence(cluster, operator);
+        await(
+                "every move has ended and every copy is where the ring says",
+                LIVENESS_SECONDS,
+                () -> convergence.obstacle().isEmpty());
         readEverything();
         if (cluster.broken().isEmpty()) {
             new Checks(clients.operations, damaged(), clockSlackNanos())
                     .violation()
                     .ifPresent(cluster::bug);
+        }
+        if (cluster.broken().isEmpty()) {
+            new ServiceCheck(cluster, cluster.members(), Objects.requireNonNull(operator.ring()))
+                    .readAndWrite(clients.keys());
         }
     }
 
@@ -148,42 +154,12 @@ final class MovingSimulation {
         return cluster.machines.stream().noneMatch(machine -> machine.lostData || machine.failed);
     }
 
-    private boolean converged() {
-        Ring ring = operator.ring();
-        if (!operator.settled() || ring == null) {
-            return false;
-        }
-        for (SimMachine machine : cluster.machines) {
-            if (machine.gone) {
-                continue;
-            }
-            NodeCore core = machine.core();
-            if (core == null
-                    || !(core.keeper().membership() instanceof Membership.Member)
-                    || !ring.equals(core.keeper().current())
-                    || !core.store().report().indexReady()
-                    || !holdsWhatTheRingSays(ring, core)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean holdsWhatTheRingSays(Ring ring, NodeCore core) {
-        int held = ring.partitionsOf(core.store().identity().storeIdText()).size();
-        return core.store().report().suspectPartitions() == 0
-                && core.repair().report().partitions() == held
-                && core.repair().report().toGiveUp() == 0;
-    }
-
     private void readEverything() {
         if (cluster.broken().isPresent()) {
             return;
         }
         ConsistencyLevel level = everyDiskKept() ? ConsistencyLevel.ALL : ConsistencyLevel.QUORUM;
-        List<SimMachine> members =
-                cluster.machines.stream().filter(machine -> !machine.gone).toList();
-        IntSupplier left = clients.readAll(level, members, _ -> {});
+        IntSupplier left = clients.readAll(level, cluster.members(), _ -> {});
         await("every key was read at " + level, LIVENESS_SECONDS, () -> left.getAsInt() == 0);
     }
 

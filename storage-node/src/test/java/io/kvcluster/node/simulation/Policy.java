@@ -11,16 +11,18 @@ enum Policy {
     /** The last writer wins, and each partition is a Raft group. */
     GROUPS,
     /** The same, and every so often a single leader takes all writes, or none any more. */
-    MODES;
+    MODES,
+    /** As {@link #GROUPS}, with some keys that only their Raft group writes. */
+    RECOVERY;
 
     boolean hasGroups() {
-        return this == GROUPS || this == MODES;
+        return this == GROUPS || this == MODES || this == RECOVERY;
     }
 
     /** By its name in the ring of the start. */
     String inFirstRing() {
         return switch (this) {
-            case LAST_WRITER_WINS, CHANGING, GROUPS, MODES -> "LastWriterWins";
+            case LAST_WRITER_WINS, CHANGING, GROUPS, MODES, RECOVERY -> "LastWriterWins";
             case SIBLINGS -> "Siblings";
             case CUSTOM -> "Custom";
         };

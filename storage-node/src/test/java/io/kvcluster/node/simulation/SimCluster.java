@@ -18,6 +18,7 @@ import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,11 +33,16 @@ import java.util.stream.Stream;
 final class SimCluster {
     static final int PARTITIONS = 8;
     /** With a quorum alive, a cluster makes progress within this. */
-    private static final long LIVENESS_NANOS = 60_000_000_000L;
+    private static final long LIVENESS_SECONDS = 60;
 
     private static final long STEP_NANOS = 20_000_000;
     static final long DISK_BYTES = 4L << 20;
     static final int SEGMENT_BYTES = 32 << 10;
+
+    private static final long INDEX_RESERVE_BYTES = 2 * SEGMENT_BYTES;
+
+    /** A disk with less free space counts as full. */
+    static final long RESERVE_BYTES = 2 * SEGMENT_BYTES + INDEX_RESERVE_BYTES;
 
     final SimPlan plan;
     final NodeRules rules;
@@ -47,6 +53,7 @@ final class SimCluster {
     final Trace trace;
     final List<SimMachine> machines = new ArrayList<>();
     final Set<Mark> marks = EnumSet.noneOf(Mark.class);
+    private final Set<String> leaderships = new HashSet<>();
     private final Wire wire;
     private final RandomGenerator resolverChance;
     /** What stays away is given up, who returns joins anew, and failed disks are replaced. */
@@ -109,7 +116,7 @@ final class SimCluster {
                         1_024,
                         1 << 20,
                         0,
-                        2 * SEGMENT_BYTES,
+                        INDEX_RESERVE_BYTES,
                         1,
                         256,
                         new HintBounds(
@@ -210,6 +217,22 @@ final class SimCluster {
         }
     }
 
+    /** Discards the marks that the action reaches: a mark shows what happens under faults, not in a final check. */
+    void withoutMarks(Runnable action) {
+        Set<Mark> before = Set.copyOf(marks);
+        action.run();
+        marks.retainAll(before);
+    }
+
+    void led(String machine, int partition) {
+        leaderships.add(machine + "/" + partition);
+    }
+
+    /** Whether the machine has led the partition's Raft group at any time. */
+    boolean hasLed(String machine, int partition) {
+        return leaderships.contains(machine + "/" + partition);
+    }
+
     /** Nothing after this counts: the first violation is the one that explains. */
     void bug(String what) {
         if (broken.isEmpty()) {
@@ -233,13 +256,17 @@ final class SimCluster {
 
     /** Lets time pass until the condition holds; within a virtual minute. @param details of why it does not */
     void await(String what, BooleanSupplier condition, Supplier<String> details) {
+        await(what, LIVENESS_SECONDS, condition, details);
+    }
+
+    void await(String what, long seconds, BooleanSupplier condition, Supplier<String> details) {
         if (broken.isPresent()) {
             return;
         }
-        long until = world.nanos() + LIVENESS_NANOS;
+        long until = world.nanos() + seconds * 1_000_000_000L;
         while (broken.isEmpty() && !condition.getAsBoolean()) {
             if (world.nanos() >= until) {
-                bug("no progress: not in a minute: " + what + " " + details.get());
+                bug("no progress within " + seconds + " s: " + what + "; " + details.get());
                 return;
             }
             world.runFor(STEP_NANOS);
@@ -271,6 +298,13 @@ final class SimCluster {
     /** Notes what only a look from outside shows. */
     void look() {
         machines.forEach(SimMachine::look);
+    }
+
+    /** Machines that were neither removed nor excluded. */
+    List<SimMachine> members() {
+        return machines.stream()
+                .filter(machine -> !machine.gone && !machine.excluded)
+                .toList();
     }
 
     /** Machines that the ring names and that are not given up. */

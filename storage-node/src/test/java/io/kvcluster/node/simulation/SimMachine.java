@@ -16,6 +16,7 @@ import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.seams.TimedDisk;
 import io.kvcluster.node.storage.RecoveryReport;
 import io.kvcluster.node.storage.log.StoreException;
+import io.kvcluster.proto.admin.PartitionHealth;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.util.List;
@@ -68,6 +69,9 @@ final class SimMachine {
 
     /** It was drained and taken away, with its disk. */
     boolean gone;
+
+    /** It keeps running with a store that a forced recovery excluded; another machine takes its place. */
+    boolean excluded;
 
     /** It may be suspect of partitions that it is about to get. */
     boolean copies;
@@ -403,6 +407,11 @@ final class SimMachine {
         }
     }
 
+    /** Shrinks the disk until at most so many bytes are free. */
+    void limitFreeSpace(long bytes) {
+        disk.capacity(disk.totalBytes() - Math.max(0, disk.freeBytes() - bytes));
+    }
+
     /** One bit turns of a sealed segment, or of the file that says what is in it. Nothing happens when there is none yet. */
     void flipBit() {
         List<String> files = disk.list("log").stream()
@@ -424,6 +433,18 @@ final class SimMachine {
     }
 
     // --- looks from outside
+
+    boolean leads(int partition) {
+        NodeCore core = core();
+        return core != null && core.groups().led().stream().anyMatch(group -> group.partition() == partition);
+    }
+
+    /** As the node reports it to the operator; empty without a process or a ring. */
+    PartitionHealth health() {
+        NodeCore core = core();
+        Ring ring = ring();
+        return core == null || ring == null ? PartitionHealth.getDefaultInstance() : core.moves().health(ring);
+    }
 
     /** Notes what nobody tells. */
     void look() {

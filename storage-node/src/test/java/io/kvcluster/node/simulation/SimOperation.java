@@ -72,6 +72,11 @@ final class SimOperation {
         return seen;
     }
 
+    /** The same request without its outcome. */
+    SimOperation unanswered() {
+        return new SimOperation(id, client, new Request(key, action, level, context, ttlMillis, ifVersion), invoked);
+    }
+
     boolean isWrite() {
         return !(action instanceof Action.Get);
     }

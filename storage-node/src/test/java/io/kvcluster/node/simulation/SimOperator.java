@@ -9,6 +9,7 @@ import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.RingChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,11 @@ final class SimOperator {
     /** Of the newest ring; 0 before the first. */
     long epoch() {
         return ring == null ? 0 : ring.epoch();
+    }
+
+    /** The newest ring; there must be one. */
+    Ring ring() {
+        return Objects.requireNonNull(ring);
     }
 
     private void reconcile() {

@@ -36,7 +36,7 @@ final class SimRuns {
         this.kind = kind;
     }
 
-    /** The two simulations of a seed. */
+    /** The simulations of a seed. */
     enum Kind {
         /** The members stay as they are. */
         STILL(Mark.still()) {
@@ -72,6 +72,13 @@ final class SimRuns {
             @Override
             Simulation.Result run(long seed, boolean traced) {
                 return MovingSimulation.run(MovingSimulation.plan(seed).under(Policy.MODES), MoveFault.NONE, traced);
+            }
+        },
+        /** One disaster per run, and the recovery from it. */
+        RECOVERY(Mark.recovery()) {
+            @Override
+            Simulation.Result run(long seed, boolean traced) {
+                return RecoverySimulation.run(seed, traced);
             }
         };
 
@@ -179,7 +186,7 @@ final class SimRuns {
     /** {@code KINDS SEEDS n [first]} runs many, {@code KIND SEED x} replays one with its trace, {@code KINDS FAULTS n} counts what is missed. */
     public static void main(String[] args) {
         if (args.length < 3) {
-            System.err.println("usage: STILL|MOVING|STILL,MOVING  SEEDS n [first] | SEED x | FAULTS n [name]");
+            System.err.println("usage: KIND[,KIND...] SEEDS n [first] | SEED x | FAULTS n [name]; kinds: " + List.of(Kind.values()));
             System.exit(2);
         }
         List<Kind> kinds = Stream.of(args[0].split(",")).map(Kind::valueOf).toList();
@@ -221,6 +228,7 @@ final class SimRuns {
             case MODES ->
                 MoveFault.ofModes()
                         .forEach(fault -> faults.put(fault.name(), seed -> fault.runUnder(Policy.MODES, seed)));
+            case RECOVERY -> throw new IllegalArgumentException("RECOVERY has no planted faults; use SEEDS or SEED");
             case MOVING ->
                 Stream.of(MoveFault.values())
                         .filter(fault ->

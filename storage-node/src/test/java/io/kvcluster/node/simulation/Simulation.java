@@ -58,6 +58,10 @@ final class Simulation {
         }
 
         String describe() {
+            if (plan.policy() == Policy.RECOVERY) {
+                return "seed " + plan.seed() + " FAILED (" + RecoveryPlan.of(plan.seed()).summary() + ")\n  "
+                        + violation.orElse("") + "\n  replay: make sim RECOVERY=1 SEED=" + plan.seed();
+            }
             return "seed " + plan.seed() + " FAILED (" + plan.summary() + ")\n  " + violation.orElse("")
                     + "\n  replay: make sim MOVES=" + (moves ? 1 : 0)
                     + (plan.policy() == Policy.GROUPS ? " RAFT=1" : plan.policy() == Policy.MODES ? " MODES=1" : "")
@@ -118,6 +122,9 @@ final class Simulation {
             new Checks(clients.operations, damaged(), clockSlackNanos())
                     .violation()
                     .ifPresent(cluster::bug);
+        }
+        if (cluster.broken().isEmpty()) {
+            new ServiceCheck(cluster, cluster.serving(), operator.ring()).readAndWrite(clients.keys());
         }
     }
 
