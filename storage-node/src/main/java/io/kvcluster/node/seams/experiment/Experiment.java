@@ -28,6 +28,7 @@ public final class Experiment {
     private final Path file;
     private final Clock real;
     private final List<CutTransport<?>> transports = new ArrayList<>();
+    private final List<PowerLossDisk> disks = new ArrayList<>();
     private volatile InForce inForce;
     private String lastText;
 
@@ -56,8 +57,11 @@ public final class Experiment {
         return new WrongClock(real, () -> inForce);
     }
 
+    /** Before {@link #start}. */
     public Disk disk(Disk disk) {
-        return new FullDisk(disk, () -> inForce.faults());
+        PowerLossDisk powered = new PowerLossDisk(disk, () -> inForce.faults().powerCuts().isPresent());
+        disks.add(powered);
+        return new FullDisk(powered, () -> inForce.faults());
     }
 
     /**
@@ -83,7 +87,13 @@ public final class Experiment {
             String text = read();
             if (!text.equals(lastText)) {
                 lastText = text;
+                long powerCuts = inForce.faults().powerCuts().orElse(Long.MAX_VALUE);
                 inForce = new InForce(Faults.parse(text), real.nanos());
+                if (inForce.faults().powerCuts().orElse(0) > powerCuts) {
+                    for (PowerLossDisk disk : disks) {
+                        disk.cutPower();
+                    }
+                }
                 transports.forEach(CutTransport::faultsChanged);
                 say();
             }

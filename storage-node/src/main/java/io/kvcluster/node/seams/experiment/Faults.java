@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * @param delayMillis {@code peers.delay-millis}: how much longer each frame takes, each way
  * @param hosts {@code peers.hosts}: which peers cut and delay are about, by address; empty, written {@code *}: all
  * @param freeBytes {@code disk.free-bytes}: the disk has no more than this to give; empty: what it really has
+ * @param powerCuts {@code disk.power-cuts}: while it is set, the disk tracks writes that are not forced; raising it cuts the power
  */
 record Faults(
         long clockOffsetMillis,
@@ -27,12 +28,13 @@ record Faults(
         Cut cut,
         long delayMillis,
         Set<String> hosts,
-        OptionalLong freeBytes) {
+        OptionalLong freeBytes,
+        OptionalLong powerCuts) {
     private static final long LARGEST_OFFSET_MILLIS = 86_400_000;
     private static final long LARGEST_DRIFT_PPM = 500_000;
     private static final long LONGEST_DELAY_MILLIS = 60_000;
 
-    static final Faults NONE = new Faults(0, 0, Cut.NONE, 0, Set.of(), OptionalLong.empty());
+    static final Faults NONE = new Faults(0, 0, Cut.NONE, 0, Set.of(), OptionalLong.empty(), OptionalLong.empty());
 
     private static final Set<String> NAMES = new TreeSet<>(Set.of(
             "clock.offset-millis",
@@ -40,7 +42,8 @@ record Faults(
             "peers.cut",
             "peers.delay-millis",
             "peers.hosts",
-            "disk.free-bytes"));
+            "disk.free-bytes",
+            "disk.power-cuts"));
 
     enum Cut {
         NONE,
@@ -74,9 +77,12 @@ record Faults(
                 cut(lines.getProperty("peers.cut", "none").strip()),
                 number(lines, "peers.delay-millis", 0, LONGEST_DELAY_MILLIS),
                 hosts(lines.getProperty("peers.hosts", "*").strip()),
-                lines.containsKey("disk.free-bytes")
-                        ? OptionalLong.of(number(lines, "disk.free-bytes", 0, Long.MAX_VALUE))
-                        : OptionalLong.empty());
+                optionalCount(lines, "disk.free-bytes"),
+                optionalCount(lines, "disk.power-cuts"));
+    }
+
+    private static OptionalLong optionalCount(Properties lines, String name) {
+        return lines.containsKey(name) ? OptionalLong.of(number(lines, name, 0, Long.MAX_VALUE)) : OptionalLong.empty();
     }
 
     private static long number(Properties lines, String name, long min, long max) {

@@ -12,6 +12,7 @@ import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +93,24 @@ class ExperimentTest {
             write("");
             allocated.write(ByteBuffer.allocate(20), 105);
             disk.create("more", 11).close();
+        }
+    }
+
+    @Test
+    void aPowerCutDiscardsExactlyTheWritesThatWereNotForced() throws IOException {
+        Disk disk = experiment.disk(new FileDisk(directory.resolve("data")));
+        Path log = directory.resolve("data/log");
+        write("disk.power-cuts=4");
+        try (Disk.DiskFile file = disk.create("log", 6)) {
+            file.write(StandardCharsets.US_ASCII.encode("forced"), 0);
+            file.force();
+            file.write(StandardCharsets.US_ASCII.encode("XXXX"), 4);
+            file.write(StandardCharsets.US_ASCII.encode("YYY"), 2);
+            write("disk.power-cuts=4\nclock.offset-millis=1");
+            assertThat(log).hasContent("foYYYXXX");
+
+            write("disk.power-cuts=5");
+            assertThat(log).hasContent("forced");
         }
     }
 

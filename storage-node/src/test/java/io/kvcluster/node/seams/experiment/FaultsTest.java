@@ -25,10 +25,11 @@ class FaultsTest {
                 peers.delay-millis=80
                 peers.hosts=127.0.0.1, 127.0.0.2
                 disk.free-bytes=0
+                disk.power-cuts=2
                 """);
         assertThat(faults)
                 .isEqualTo(new Faults(
-                        -1500, 200, Faults.Cut.TO, 80, Set.of("127.0.0.1", "127.0.0.2"), OptionalLong.of(0)));
+                        -1500, 200, Faults.Cut.TO, 80, Set.of("127.0.0.1", "127.0.0.2"), OptionalLong.of(0), OptionalLong.of(2)));
         assertThat(faults.losesTo("127.0.0.2")).isTrue();
         assertThat(faults.losesFrom("127.0.0.2")).isFalse();
         assertThat(faults.losesTo("127.0.0.3")).isFalse();
@@ -51,6 +52,7 @@ class FaultsTest {
             peers.cut=some          | peers.cut is "some": it must be none, to, from or both
             peers.hosts=a,,b        | peers.hosts is "a,,b": it must be * or addresses with commas
             disk.free-bytes=-5      | disk.free-bytes is "-5": it must be a whole number from 0
+            disk.power-cuts=once    | disk.power-cuts is "once": it must be a whole number from 0
             """)
     void whatCannotBeUnderstoodIsRefusedWithFieldValueAndRule(String line, String message) {
         assertThatThrownBy(() -> Faults.parse(line))
