@@ -110,6 +110,13 @@ final class Members implements AutoCloseable {
         awaitEnd(member);
     }
 
+    /** Kills a member and gives it an empty data directory. */
+    void loseDisk(int member) throws IOException, InterruptedException {
+        kill9(member);
+        Path data = folder.resolve(node(member).name());
+        Files.move(data, data.resolveSibling(node(member).name() + ".lost"));
+    }
+
     /** A release that cannot read the data says so, and ends. Returns what it logged. */
     String refuses(int member, Release release) throws IOException, InterruptedException {
         stop(member);

@@ -19,8 +19,9 @@ import java.util.zip.GZIPInputStream;
  * The programs of one release.
  *
  * @param nodeClassPath as for {@code java -cp}
+ * @param classes loads its client library
  */
-record Release(String name, String nodeClassPath, Kv kv) {
+record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
     private static final String OURS = "io.kvcluster.";
     /** What this build made, in contrast to libraries. */
     private static final Pattern BUILT = Pattern.compile(".*/target/(classes|test-classes|[^/]+\\.jar)/?");
@@ -33,7 +34,7 @@ record Release(String name, String nodeClassPath, Kv kv) {
     }
 
     static Release today() {
-        return new Release("today", classPath(entry -> !TESTS.matcher(entry).matches()), KvMain::run);
+        return new Release("today", classPath(entry -> !TESTS.matcher(entry).matches()), KvMain::run, KvMain.class.getClassLoader());
     }
 
     /** @param folder for its unpacked classes, which are read as long as it runs */
@@ -48,7 +49,7 @@ record Release(String name, String nodeClassPath, Kv kv) {
         Method run = classes.loadClass(KvMain.class.getName())
                 .getMethod("run", PrintWriter.class, PrintWriter.class, String[].class);
         return new Release(commit, String.join(File.pathSeparator, path), (out, err, arguments) ->
-                (int) run.invoke(null, out, err, arguments));
+                (int) run.invoke(null, out, err, arguments), classes);
     }
 
     private static String classPath(java.util.function.Predicate<String> entries) {

@@ -13,8 +13,12 @@ import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.PushRingResponse;
 import io.kvcluster.proto.admin.WatchStatusRequest;
 import io.kvcluster.proto.ring.Defaults;
+import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.CopyProof;
+import io.kvcluster.ring.change.ForcedRecovery;
+import io.kvcluster.ring.change.GroupReport;
 import io.kvcluster.ring.change.Pace;
 import io.kvcluster.ring.change.Reports;
 import io.kvcluster.ring.change.RingChange;
@@ -23,9 +27,13 @@ import io.kvcluster.ring.change.StoreReport;
 import io.kvcluster.ring.change.Wanted;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The operator's part, of today's release, as after an upgrade that begins with the operator: makes rings and gives them to all nodes. */
 final class RingOperator {
@@ -35,6 +43,7 @@ final class RingOperator {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final Members members;
+    private final List<RingChange.NewMember> replacements = new ArrayList<>();
     private Ring ring;
 
     RingOperator(Members members) {
@@ -45,13 +54,7 @@ final class RingOperator {
     void firstRing(String conflictResolution, int replicationFactor) {
         List<RingChange.NewMember> all = new ArrayList<>();
         for (int member = 0; member < Members.COUNT; member++) {
-            NodeStatus status = status(member);
-            all.add(new RingChange.NewMember(
-                    status.getName(),
-                    status.getStoreId(),
-                    status.getIncarnation(),
-                    Members.hostName(member),
-                    "zone-" + member));
+            all.add(newMember(member));
         }
         Defaults defaults = Defaults.newBuilder()
                 .setConsistency("quorum")
@@ -71,6 +74,28 @@ final class RingOperator {
         push(((RingChange.Made) made).ring());
     }
 
+    private RingChange.NewMember newMember(int member) {
+        NodeStatus status = status(member);
+        return new RingChange.NewMember(
+                status.getName(), status.getStoreId(), status.getIncarnation(), Members.hostName(member), "zone-" + member);
+    }
+
+    long epoch() {
+        return ring.epoch();
+    }
+
+    /** Excludes the stores that no running member has, as a confirmed recovery does. Later steps add the new stores in their place. */
+    void forceRecovery() {
+        Set<String> lost = ring.members().stream().map(Member::getStoreId).collect(Collectors.toCollection(HashSet::new));
+        for (int member = 0; member < Members.COUNT; member++) {
+            RingChange.NewMember running = newMember(member);
+            if (!lost.remove(running.storeId())) {
+                replacements.add(running);
+            }
+        }
+        push(((RingCheck.Valid) ForcedRecovery.apply(ring, lost)).ring());
+    }
+
     /** One step towards so many replicas of each key, as far as the nodes' reports allow one. @return whether nothing is left to do */
     boolean step(int replicationFactor) {
         List<StoreReport> reports = new ArrayList<>();
@@ -80,7 +105,7 @@ final class RingOperator {
         int majority = replicationFactor / 2 + 1;
         RingMachine.Next next = RingMachine.next(
                 ring,
-                Wanted.of(replicationFactor, majority, majority),
+                Wanted.of(replicationFactor, majority, majority).joining(replacements),
                 new Reports(reports),
                 new Pace(PARTITIONS, PARTITIONS));
         if (next instanceof RingMachine.Changed changed) {
@@ -105,17 +130,25 @@ final class RingOperator {
                                 copy.getComplete(),
                                 copy.getExchangedList(),
                                 copy.getMetList()))
-                        .toList());
+                        .toList(),
+                Optional.of(status.getGroupsList().stream()
+                        .map(group -> new GroupReport(group.getPartition(), group.getChangedEpoch(), group.getWaits()))
+                        .toList()));
     }
 
     private void push(Ring next) {
         PushRingRequest.Builder push = PushRingRequest.newBuilder().setRing(next.table());
+        List<Integer> inRing = new ArrayList<>();
         for (int member = 0; member < Members.COUNT; member++) {
-            push.addHints(AddressHint.newBuilder()
-                    .setStoreId(status(member).getStoreId())
-                    .setAddress(members.node(member).address().host()));
+            String storeId = status(member).getStoreId();
+            if (next.member(storeId).isPresent()) {
+                inRing.add(member);
+                push.addHints(AddressHint.newBuilder()
+                        .setStoreId(storeId)
+                        .setAddress(members.node(member).address().host()));
+            }
         }
-        for (int member = 0; member < Members.COUNT; member++) {
+        for (int member : inRing) {
             PushRingResponse response = ask(member, admin -> admin.pushRing(push.build()));
             assertThat(response.getVerdict()).as("%s", response).isEqualTo(PushRingResponse.Verdict.ACCEPTED);
         }
