@@ -231,6 +231,13 @@ rejoin: jdk ## a node that was away for 10 minutes of writes is equal again: byt
 	$(E2E) -Dit.test=RejoinAfterAbsenceE2E -Dfailsafe.failIfNoSpecifiedTests=false -Dtest.groups.excluded= \
 	  -De2e.absence.seconds=$(ABSENCE) -De2e.absence.base=$(BASE) -De2e.results=$(E2E_RESULTS)
 
+# Leaderless or SingleLeader.
+MEMORY_MODE = Leaderless
+.PHONY: raft-memory
+raft-memory: jdk ## 512Mi pods, 1,024 partitions, 1 MiB strong writes, a follower down and a kill -9: no OutOfMemoryError (MEMORY_MODE=Leaderless)
+	$(E2E) -Dit.test=RaftMemoryE2E -Dfailsafe.failIfNoSpecifiedTests=false -Dtest.groups.excluded= \
+	  -De2e.memory.mode=$(MEMORY_MODE) -De2e.results=$(E2E_RESULTS)
+
 # Debian and Ubuntu: apt-get install prometheus.
 PROMETHEUS ?= $(shell command -v prometheus)
 .PHONY: dashboards-check
@@ -257,7 +264,7 @@ e2e-k8s: jdk ## the same on a Kubernetes (KUBECONFIG=, OPERATOR_IMAGE=, NODE_IMA
 	$(SUITE_$(SUITE))
 
 SUITE_scenarios = $(E2E) $(K8S) \
-	  '-Dtest.groups.excluded=chaos | experiment | needs-restart-everything$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)' \
+	  '-Dtest.groups.excluded=chaos | experiment | large | needs-restart-everything$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)' \
 	  -De2e.kubectl=$(KUBECTL) -De2e.auditLog=$(AUDIT_LOG) -De2e.results=$(E2E_RESULTS)
 
 # Members that hold a write when it is acknowledged, one after the other; writes at once; the most that followers lag, milliseconds.
@@ -290,6 +297,13 @@ CHAOS = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dit.test=Chao
 .PHONY: chaos
 chaos: jdk ## everything breaks and changes on one machine while clients work; histories judged, docs/results/chaos.md (SECONDS=1800, SEED=1)
 	$(CHAOS) -De2e.local.operator=process
+
+# Clusters of the recovery drills: all, or some of RF3,SINGLE_LEADER,RF1,RF2,RF5.
+DRILLS = all
+.PHONY: drills
+drills: jdk ## the recovery drills of "make chaos" alone: power loss, log damage, full disks, quorum changes (DRILLS=all, SEED=1)
+	$(E2E) -Dit.test=RecoveryDrillsE2E -Dfailsafe.failIfNoSpecifiedTests=false -Dtest.groups.excluded= \
+	  -De2e.chaos.drills=$(DRILLS) -De2e.chaos.seed=$(SEED)
 
 SUITE_chaos = $(CHAOS) $(K8S) -De2e.otherNodeImage=$(OTHER_NODE_IMAGE)
 

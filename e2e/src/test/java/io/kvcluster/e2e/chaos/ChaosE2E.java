@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -60,7 +61,23 @@ final class ChaosE2E {
         List<FaultKind> kinds = FaultKind.of(target.abilities()).stream()
                 .filter(kind -> !WITHOUT.contains(kind.name()))
                 .toList();
+        List<DrillCluster> drills = RecoveryDrills.selected(target);
         Cluster cluster = fresh();
+        ChaosRun run = mainRun(cluster, kinds);
+        System.out.println("chaos: checking " + run.populations().size() + " histories");
+        if (!drills.isEmpty()) {
+            // Written now as well, so that the main run has its results even if a drill aborts the test.
+            write(run, judge.problems(run));
+            cluster.delete();
+            run = run.withDrills(RecoveryDrills.run(target, drills, SEED));
+        }
+        List<Violation> problems = judge.problems(run);
+        System.out.println(write(run, problems));
+        assertThat(problems).as("%d problems", problems.size()).isEmpty();
+        cluster.delete();
+    }
+
+    private ChaosRun mainRun(Cluster cluster, List<FaultKind> kinds) throws Exception {
         ClusterHealth health = new ClusterHealth(cluster);
         try (KvClient client = cluster.connect();
                 Probes probes = new Probes(client);
@@ -90,7 +107,9 @@ final class ChaosE2E {
             Digests.Comparison digests = new Digests(client, storeIds).awaitEqual(storeIds.size(), CONVERGENCE);
             progress.say(digests.toString());
             flaws.addAll(health.flaws(ChangeLane.HOME));
-            ChaosRun run = new ChaosRun(
+            progress.say("reading and writing every key at every level");
+            RecoveryCheck.Result recovery = RecoveryCheck.run(cluster, client, ledger(settled), DataLoss.NONE);
+            return new ChaosRun(
                     lasted,
                     kinds,
                     state.made(),
@@ -99,11 +118,17 @@ final class ChaosE2E {
                     settled.equalAfter(),
                     digests,
                     flaws,
-                    state.problems());
-            progress.say("judging " + populations.size() + " histories");
-            publish(run, judge.problems(run));
+                    state.problems(),
+                    Optional.of(recovery),
+                    List.of());
         }
-        cluster.delete();
+    }
+
+    /** The values on the replicas, which {@link Judge} compares with the histories. */
+    private static Ledger ledger(ReplicaReader.Settled settled) {
+        Ledger ledger = new Ledger();
+        settled.copies().forEach((key, copies) -> ledger.acknowledged(key, copies.getFirst().value()));
+        return ledger;
     }
 
     /** A new cluster: one of an earlier run holds values that no client of this run put. */
@@ -159,13 +184,14 @@ final class ChaosE2E {
         return List.copyOf(keys);
     }
 
-    private void publish(ChaosRun run, List<Violation> problems) throws IOException {
+    /** Writes the results page, and returns a summary. */
+    private String write(ChaosRun run, List<Violation> problems) throws IOException {
         Path folder = Path.of(Settings.text("chaos.results").orElse("target/chaos"));
         String command = target.name().equals("local") ? "make chaos" : "make e2e-k8s SUITE=chaos";
         String other = Settings.text("otherNodeImage")
                 .map(image -> " OTHER_NODE_IMAGE=" + image)
                 .orElse("");
-        List<String> properties = Stream.of("slowness", "chaos.without", "chaos.convergence")
+        List<String> properties = Stream.of("slowness", "chaos.without", "chaos.convergence", "chaos.recovery", "chaos.drills")
                 .flatMap(name -> Settings.text(name).map(value -> "-De2e." + name + "=" + value).stream())
                 .toList();
         String arguments = properties.isEmpty() ? "" : " E2E_ARGS=\"" + String.join(" ", properties) + "\"";
@@ -176,7 +202,6 @@ final class ChaosE2E {
                 target.name(),
                 command + " SECONDS=" + LENGTH.toSeconds() + " SEED=" + SEED + other + arguments);
         Path page = report.write(folder);
-        System.out.println(report.lastWords(page, Traffic.FOLDER));
-        assertThat(problems).as("%d problems", problems.size()).isEmpty();
+        return report.lastWords(page, Traffic.FOLDER);
     }
 }

@@ -9,20 +9,65 @@ final class ChaosPage {
     private static final String INTRODUCTION = """
             # Chaos on real processes
 
-            Clients work without a pause, each operation on record from before its first byte is sent, while three things go on beside each
-            other: **nodes** break, one at a time (all of a zone at a zone cut, when each partition has one replica there), never two replicas of
-            one partition; the **control plane** dies, the operator by a kill every minute; and the cluster **changes**, round and round: three
-            members become six, three copies four, other quorums and back, three copies, three members, a single leader and none again, templates mixed while the operator is
-            gone, a rolling restart, a lost disk. Afterwards everything is judged by checkers that know nothing of the code under test
-            (module `history`), which first reject the shipped set of known-bad histories; what the disks hold in the end counts as read by one
-            client more, after everything else.
+            `make chaos` has two parts: a main run with concurrent faults on one cluster, and recovery drills on five small clusters.
+            A check that did not run is reported as "not checked".
 
-            In the tables a pair is the middle value and the greatest, in seconds unless another unit is named. *Errors* of a broken node are those
-            until 5 s after it, or until the next one; errors of anything else are those that no broken node excuses. *First success*: from the
-            beginning, of a hot key whose first replica is the broken node. *Whole again*: from the end of the fault until every member served and
-            saw every other, or the operator worked. *Replicas equal*: from the end of the fault until every replica had all that was acknowledged
-            during it. *Lasted*: of a change, from the edit of the spec until members, copies and quorums were as asked and nothing moved. Figures
-            are measured by looks 0.2 s apart; while the API server is away, pods are not found for up to 3 s more.
+            ## Method
+
+            ### Main run
+
+            Clients send operations continuously, and record each one before sending it. Three kinds of disruption run concurrently:
+
+            - **Node faults** affect one node at a time, or one zone if it holds one replica of each partition. They never affect two replicas of a partition.
+            - **Control plane faults** kill the operator every minute and stop the API server.
+            - **Changes** repeat in a cycle: 3 to 6 members, replication factor 3 to 4, other quorums and back, replication factor 3, 3 members, single-leader
+              mode and back, mixed pod templates while the operator is stopped, a rolling restart and a lost disk.
+
+            The checkers in module `history` then validate the histories. They share no code with the store, and must first reject a set of known-bad
+            histories. The final contents of the replicas count as the reads of one more client.
+
+            In the table of faults, a pair is the median and the maximum, in seconds unless the column names another unit. The cluster is polled every 0.2 s.
+            While the API server is stopped, finding a pod can take up to 3 s longer.
+
+            | column | meaning |
+            |---|---|
+            | errors | For a node fault, the failed operations until 5 s after it, or until the next one. Otherwise, the failures that no node fault explains. |
+            | lasted | For a change, the time from the spec edit until members, replication factor and quorums match and no partition is moving. |
+            | first success | From the start of the fault to the first success on a hot key whose first replica is the faulty node. |
+            | whole again | From the end of the fault until every member serves and sees every other, or until the operator works. |
+            | replicas equal | From the end of the fault until every replica has all writes that were acknowledged during it. |
+
+            ### Availability
+
+            "While a minority is faulty" covers the operations that overlap a node fault, a lost disk or a rolling restart, from the start of the fault until
+            every member serves and sees every other again. Time without a faulty node is excluded, and so is time with two such faults at once.
+
+            An operation succeeds if the Java client returns a result within its 5 s timeout, including its own retries. A compare-and-set whose condition
+            does not hold is a success. A write with an unknown outcome is a failure. Each client has one operation in flight, so a client that waits for a
+            timeout counts one failure, and sends the operations that it missed afterwards. A missed goal is reported but does not fail the run.
+
+            ### Recovery
+
+            The recovery check starts after the main run's replicas have been compared, and in a drill as soon as the fault stops. Within the bound, every
+            member must serve, every key must have its acknowledged value, every key must be read and written at each of `local`, `one`, `eventual`, `quorum`,
+            `all` and `strong`, and the status must be `Available=True`. The reported seconds include node restarts and all of these operations.
+
+            The drill clusters use `durability: Periodic` with a 10 s interval. The seed chooses the nodes. Drills need the local target.
+
+            | drill | fault | requirement in addition to the recovery check |
+            |---|---|---|
+            | power loss | Writes that were not synced are discarded, the process is killed, and the boot ID changes. | No Raft write is lost. A `quorum` write may be lost only if a majority lost power. Concurrent `strong` operations are linearizable. |
+            | all disks full | No node can allocate any space. | Every key is readable, and deletes succeed, at every level during the fault. |
+            | log damage | One bit is flipped in the Raft entry and in the record of a `strong` write. | No other write is lost, and this one only if every replica is damaged. |
+            | quorum change | The quorums change while a member is down. With a single leader, the write quorum drops from 3 to 2. | Writes succeed meanwhile if a majority is up. The change completes when the member returns. |
+
+            The suite's own record of the fault decides how the check treats `Available=False` with reason `RecoveryRequired`:
+
+            | damaged replicas of an acknowledged write | `RecoveryRequired` |
+            |---|---|
+            | fewer than a write quorum | is a violation |
+            | a write quorum, but not all | is allowed; the check forces the recovery, and no write may be lost |
+            | all | is required; the check forces the recovery |
             """;
 
     private final Path file;

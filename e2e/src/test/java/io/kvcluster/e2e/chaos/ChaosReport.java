@@ -21,6 +21,7 @@ final class ChaosReport {
     private final List<FaultFigures> figures;
     private final List<Violation> problems;
     private final Timeline timeline;
+    private final Availability availability;
     private final String target;
     private final String command;
 
@@ -29,6 +30,7 @@ final class ChaosReport {
         this.figures = List.copyOf(figures);
         this.problems = List.copyOf(problems);
         this.timeline = Timeline.of(run);
+        this.availability = new Availability(run);
         this.target = target;
         this.command = command;
     }
@@ -64,6 +66,18 @@ final class ChaosReport {
                 %s
 
                 Clock faults are offsets up to 1.5 s either way, several jumps each. Mixed are pod templates%s.
+
+                ### Availability
+
+                %s
+
+                %s
+
+                ### Recovery
+
+                The bound is %d s.
+
+                %s
                 """.formatted(
                         target,
                         command,
@@ -86,7 +100,11 @@ final class ChaosReport {
                         populations(),
                         target.equals("local")
                                 ? " with different names of the image, for one program"
-                                : ", and with `OTHER_NODE_IMAGE` also the programs in them");
+                                : ", and with `OTHER_NODE_IMAGE` also the programs in them",
+                        availability.shareTable(),
+                        availability.failureTable(),
+                        RecoveryCheck.BOUND.toSeconds(),
+                        RecoveryReport.table(run));
     }
 
     /** The kinds that were made too seldom to prove much. */
@@ -120,10 +138,17 @@ final class ChaosReport {
     private String promises() {
         return java.util.Arrays.stream(Violation.Promise.values())
                 .map(promise -> "| " + promise.sentence() + " | "
-                        + problems.stream()
-                                .filter(problem -> problem.promise() == promise)
-                                .count() + " |")
+                        + (isUnchecked(promise) ? RecoveryReport.NOT_CHECKED : Long.toString(violations(promise)))
+                        + " |")
                 .collect(Collectors.joining("\n"));
+    }
+
+    private long violations(Violation.Promise promise) {
+        return problems.stream().filter(problem -> problem.promise() == promise).count();
+    }
+
+    private boolean isUnchecked(Violation.Promise promise) {
+        return violations(promise) == 0 && !Judge.isChecked(run, promise);
     }
 
     private String faults() {
@@ -179,7 +204,7 @@ final class ChaosReport {
                                         .map(Operation::key)
                                         .distinct()
                                         .count(),
-                                population.level().label(),
+                                population.levels(),
                                 population.history().operations().size()))
                 .collect(Collectors.joining("\n"));
     }
@@ -216,14 +241,11 @@ final class ChaosReport {
                 timeline.rateOutsideFaults(),
                 unknown()));
         for (Violation.Promise promise : Violation.Promise.values()) {
-            long broken = problems.stream()
-                    .filter(problem -> problem.promise() == promise)
-                    .count();
-            words.append("  ")
-                    .append(broken == 0 ? "shown   " : "BROKEN  ")
-                    .append(promise.sentence())
-                    .append('\n');
+            String verdict = violations(promise) == 0 ? "shown" : "BROKEN";
+            words.append("  %-11s  %s\n"
+                    .formatted(isUnchecked(promise) ? RecoveryReport.NOT_CHECKED : verdict, promise.sentence()));
         }
+        words.append(availability.shareTable().indent(2));
         problems.stream()
                 .limit(PROBLEMS_SHOWN)
                 .forEach(problem -> words.append("  ").append(problem).append('\n'));

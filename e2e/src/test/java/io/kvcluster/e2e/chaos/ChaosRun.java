@@ -5,6 +5,7 @@ import io.kvcluster.e2e.cluster.Digests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The results of a run, after faults and clients have stopped.
@@ -16,6 +17,8 @@ import java.util.Map;
  * @param digests how whole partitions compared after that
  * @param flaws of the ring and its members in the end
  * @param stuck steps that did not end in time
+ * @param recovery the recovery check after the main run; empty if it did not run
+ * @param drills the recovery drills that ran
  */
 record ChaosRun(
         Duration length,
@@ -26,7 +29,9 @@ record ChaosRun(
         Duration equalAfter,
         Digests.Comparison digests,
         List<String> flaws,
-        List<Violation> stuck) {
+        List<Violation> stuck,
+        Optional<RecoveryCheck.Result> recovery,
+        List<Drill.Result> drills) {
     ChaosRun {
         kinds = List.copyOf(kinds);
         faults = List.copyOf(faults);
@@ -34,5 +39,10 @@ record ChaosRun(
         copies = Map.copyOf(copies);
         flaws = List.copyOf(flaws);
         stuck = List.copyOf(stuck);
+        drills = List.copyOf(drills);
+    }
+
+    ChaosRun withDrills(List<Drill.Result> results) {
+        return new ChaosRun(length, kinds, faults, populations, copies, equalAfter, digests, flaws, stuck, recovery, results);
     }
 }

@@ -65,6 +65,11 @@ enum FaultKind {
         return lane == Lane.NODES && this != POD_DELETE;
     }
 
+    /** Whether a replica is broken or stopped while it lasts. */
+    boolean takesReplicaAway() {
+        return lane == Lane.NODES || this == LOST_DISK || this == ROLLING_RESTART;
+    }
+
     /** It breaks the machine under a pod, where a target has more than one of those. */
     boolean hitsMachine() {
         return switch (this) {

@@ -54,11 +54,38 @@ final class Judge {
         digests(run, problems);
         run.flaws().forEach(flaw -> problems.add(new Violation(Promise.RING_WHOLE, flaw)));
         problems.addAll(run.stuck());
+        run.recovery().ifPresent(recovery -> problems.addAll(recovery.violations()));
+        run.drills().forEach(drill -> problems.addAll(drill.violations()));
         faults(run, problems);
         clients(run, problems);
         load(run, problems);
         unknown(run, problems);
         return problems;
+    }
+
+    /** False if the run did not exercise the promise, so that the absence of violations shows nothing. */
+    static boolean isChecked(ChaosRun run, Promise promise) {
+        return switch (promise) {
+            case FAULTS_OFTEN -> run.length().compareTo(LONG) >= 0;
+            case SERVICE_RESTORED -> run.recovery().isPresent();
+            case SERVICE_DURING_DRILLS -> ran(run, Drill.ALL_DISKS_FULL) && ran(run, Drill.QUORUM_CHANGE);
+            case RECOVERY_REQUESTED -> ran(run, Drill.LOG_DAMAGE_ON_ALL);
+            case LINEARIZABLE,
+                    NOTHING_STALE,
+                    NOTHING_LOST,
+                    NOTHING_RESURRECTED,
+                    NOTHING_INVENTED,
+                    REPLICAS_EQUAL,
+                    RING_WHOLE,
+                    RECOVERED,
+                    CLIENTS_ENOUGH,
+                    LOAD_ENOUGH,
+                    UNKNOWN_RARE -> true;
+        };
+    }
+
+    private static boolean ran(ChaosRun run, Drill drill) {
+        return run.drills().stream().anyMatch(result -> result.drill() == drill);
     }
 
     // --- promises
@@ -166,7 +193,7 @@ final class Judge {
     // --- the least that a run must show
 
     private static void faults(ChaosRun run, List<Violation> problems) {
-        if (run.length().compareTo(LONG) >= 0) {
+        if (isChecked(run, Promise.FAULTS_OFTEN)) {
             fewerThanOften(run)
                     .forEach((kind, made) -> problems.add(new Violation(
                             Promise.FAULTS_OFTEN, kind.label() + " was made " + made + " times, not " + OFTEN)));

@@ -42,6 +42,8 @@ class JudgeTest {
     private Duration length = Duration.ofSeconds(SECONDS);
     private List<String> flaws = List.of();
     private List<Violation> stuck = List.of();
+    private Optional<RecoveryCheck.Result> recovery = Optional.empty();
+    private final List<Drill.Result> drills = new ArrayList<>();
     private double leastRate = PER_SECOND;
     private long version;
 
@@ -101,7 +103,9 @@ class JudgeTest {
                 Duration.ofSeconds(1),
                 digests,
                 flaws,
-                stuck);
+                stuck,
+                recovery,
+                drills);
     }
 
     private List<Violation> problems() {
@@ -340,8 +344,48 @@ class JudgeTest {
                 .contains("class=\"rate\"", "class=\"p99\"", "class=\"nodes\"", "class=\"changes\"")
                 .contains(">kill -9</text>", ">operator killed</text>");
         assertThat(report.lastWords(page, folder))
-                .contains("BROKEN  no acknowledged write is lost")
-                .contains("shown   all replicas are equal");
+                .contains("BROKEN       no acknowledged write is lost")
+                .contains("shown        all replicas are equal");
+    }
+
+    private String page(Path folder) throws IOException {
+        ChaosRun run = run();
+        return Files.readString(new ChaosReport(run, List.of(), problems(), "test", "make chaos").write(folder));
+    }
+
+    private static RecoveryCheck.Result recovered(boolean forced, Violation... violations) {
+        return new RecoveryCheck.Result(50, Duration.ofMillis(2_500), forced, forced ? 1 : 0, List.of(violations));
+    }
+
+    @Test
+    void aCheckThatDidNotRunIsReportedAsNotChecked(@TempDir Path folder) throws IOException {
+        assertThat(page(folder))
+                .contains("| " + Promise.FAULTS_OFTEN.sentence() + " | not checked |")
+                .contains("| " + Promise.SERVICE_RESTORED.sentence() + " | not checked |")
+                .contains("| " + Promise.RECOVERY_REQUESTED.sentence() + " | not checked |")
+                .contains("| main run | all of the above | | | not checked |");
+
+        recovery = Optional.of(recovered(false));
+        drills.add(new Drill.Result(DrillCluster.RF1, Drill.LOG_DAMAGE_ON_ALL, List.of("kv-0"), recovered(true)));
+        assertThat(page(folder))
+                .contains("| " + Promise.SERVICE_RESTORED.sentence() + " | 0 |")
+                .contains("| " + Promise.RECOVERY_REQUESTED.sentence() + " | 0 |")
+                .contains("| " + Promise.SERVICE_DURING_DRILLS.sentence() + " | not checked |")
+                .contains("| 1 of 1 | 50 | recovered after a forced recovery | 2.5 | 1 |")
+                .contains("| replication factor 1 | all disks full | | | not checked |")
+                .contains("| replication factor 5 | all drills | | | not checked |");
+    }
+
+    @Test
+    void aFailedRecoveryCheckOrDrillFailsTheRun() {
+        recovery = Optional.of(recovered(false, new Violation(Promise.SERVICE_RESTORED, "no leader")));
+        assertBroken(Promise.SERVICE_RESTORED);
+        drills.add(new Drill.Result(
+                DrillCluster.RF3,
+                Drill.ALL_DISKS_FULL,
+                REPLICAS,
+                recovered(false, new Violation(Promise.SERVICE_DURING_DRILLS, "no deletes"))));
+        assertBroken(Promise.SERVICE_RESTORED, Promise.SERVICE_DURING_DRILLS);
     }
 
     @Test

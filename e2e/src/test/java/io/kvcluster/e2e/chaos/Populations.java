@@ -7,6 +7,8 @@ import io.kvcluster.e2e.traffic.TrafficPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The clients of a run: many on few keys, few on many keys, some at weaker levels, and some that mix levels on the same keys. */
 final class Populations implements AutoCloseable {
@@ -49,8 +51,11 @@ final class Populations implements AutoCloseable {
         for (int i = 0; i < PLANS.size(); i++) {
             Traffic each = traffic.get(i);
             TrafficPlan plan = PLANS.get(i);
+            String levels = Stream.concat(Stream.of(plan.level()), plan.also().stream())
+                    .map(Level::label)
+                    .collect(Collectors.joining(" and "));
             populations.add(
-                    new Population(plan.prefix(), plan.level(), each.stop().history(), each.newestAcknowledged()));
+                    new Population(plan.prefix(), plan.level(), levels, each.stop().history(), each.newestAcknowledged()));
         }
         return populations;
     }

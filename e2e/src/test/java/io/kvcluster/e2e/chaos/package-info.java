@@ -9,8 +9,11 @@
  *       broken, and measure the time until every replica has them;
  *   <li>when faults and clients have stopped, {@code ReplicaReader} reads every key from every disk until all are equal, and {@link io.kvcluster.e2e.cluster.Digests}
  *       compares whole partitions;
+ *   <li>{@code RecoveryCheck} reads and writes every key at every level;
+ *   <li>{@code RecoveryDrills} runs each {@code Drill} on each {@code DrillCluster}: {@code DrillFaults} injects the fault, a {@code Ledger} holds
+ *       the allowed values, and {@code RecoveryCheck} follows;
  *   <li>{@code Judge} looks for broken promises in the {@code ChaosRun}, and for a run that shows too little;
- *   <li>{@code FaultFigures}, {@code Timeline}, {@code TimelinePlot} and {@code ChaosReport} write the report, on the {@code ChaosPage}.
+ *   <li>{@code FaultFigures}, {@code Availability}, {@code RecoveryReport}, {@code Timeline}, {@code TimelinePlot} and {@code ChaosReport} write the report, on the {@code ChaosPage}.
  * </ol>
  */
 @NullMarked

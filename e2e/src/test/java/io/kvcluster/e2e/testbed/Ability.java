@@ -35,7 +35,9 @@ public enum Ability {
     /** Set a node's clock wrong. */
     CLOCK_OFFSET,
     /** Take away the machine under a pod, and bring it back with its disk. */
-    NODE_LOSS;
+    NODE_LOSS,
+    /** Cut the power of machines, so that they lose unsynced writes, and damage the log on a volume. */
+    DISK_FAULTS;
 
     public static final String NEEDS_KILL_9 = "needs-kill-9";
     public static final String NEEDS_PAUSE = "needs-pause";
@@ -51,6 +53,7 @@ public enum Ability {
     public static final String NEEDS_FULL_DISK = "needs-full-disk";
     public static final String NEEDS_CLOCK_OFFSET = "needs-clock-offset";
     public static final String NEEDS_NODE_LOSS = "needs-node-loss";
+    public static final String NEEDS_DISK_FAULTS = "needs-disk-faults";
 
     public String tag() {
         return "needs-" + name().toLowerCase(Locale.ROOT).replace('_', '-');

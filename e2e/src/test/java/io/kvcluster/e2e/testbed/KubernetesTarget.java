@@ -218,6 +218,11 @@ class KubernetesTarget implements Target {
     }
 
     @Override
+    public Optional<DiskFaults> diskFaults() {
+        return Optional.empty();
+    }
+
+    @Override
     public void shiftClock(String pod, Duration offset) {
         hooks.shiftClock(pod, offset);
     }

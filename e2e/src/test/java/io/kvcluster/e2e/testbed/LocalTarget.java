@@ -103,6 +103,7 @@ final class LocalTarget implements Target {
                 Ability.SLOW_LINK,
                 Ability.FULL_DISK,
                 Ability.NODE_LOSS,
+                Ability.DISK_FAULTS,
                 Ability.CLOCK_OFFSET);
         if (isOperatorAProgram()) {
             abilities.add(Ability.KILL_OPERATOR);
@@ -244,6 +245,36 @@ final class LocalTarget implements Target {
         RunningPod running = cluster.pod(pod).orElseThrow();
         cluster.switchOff(pod);
         awaitEnd(running);
+    }
+
+    @Override
+    public Optional<DiskFaults> diskFaults() {
+        return Optional.of(new LocalDiskFaults());
+    }
+
+    private final class LocalDiskFaults implements DiskFaults {
+        private static final String POWER_CUTS = "disk.power-cuts";
+
+        @Override
+        public void trackUnsyncedWrites(String pod) {
+            inject(pod, POWER_CUTS, Long.toString(powerCuts(pod)));
+        }
+
+        @Override
+        public void cutPower(List<String> pods) {
+            pods.forEach(pod -> inject(pod, POWER_CUTS, Long.toString(powerCuts(pod) + 1)));
+            pods.forEach(LocalTarget.this::killNode);
+            pods.forEach(pod -> DataDirectory.of(client, namespace(), pod).changeBootId());
+        }
+
+        private long powerCuts(String pod) {
+            return Long.parseLong(injected.getOrDefault(pod, Map.of()).getOrDefault(POWER_CUTS, "0"));
+        }
+
+        @Override
+        public int damageLog(String pod, String text) {
+            return DataDirectory.of(client, namespace(), pod).damageLog(text);
+        }
     }
 
     @Override

@@ -16,4 +16,7 @@ public @interface Scenario {
      * {@code make test} does not.
      */
     String LENGTHY = "lengthy";
+
+    /** Tag of scenarios that write gigabytes. They run only in local mode. */
+    String LARGE = "large";
 }

@@ -80,6 +80,9 @@ public interface Target extends AutoCloseable {
      */
     Duration unnoticedLoss();
 
+    /** Present if the target has {@link Ability#DISK_FAULTS}. */
+    Optional<DiskFaults> diskFaults();
+
     /** Where the operator shows its metrics; empty where this process does not reach it. */
     Optional<URI> operatorConsole();
 

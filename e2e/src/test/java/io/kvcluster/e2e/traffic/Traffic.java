@@ -14,6 +14,7 @@ import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.history.Action;
 import io.kvcluster.history.HistoryFile;
 import io.kvcluster.history.HistoryRecorder;
+import io.kvcluster.history.Operation;
 import io.kvcluster.history.Outcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +37,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class Traffic implements AutoCloseable {
     public static final Path FOLDER = Path.of("target", "histories");
     private static final long END_SECONDS = 30;
+    /** The suffix of the client name under which the condition of a compare-and-set is recorded as a read. */
+    private static final String CONDITION_READER = "-saw";
 
     private final TrafficPlan plan;
     private final KvClient client;
@@ -76,6 +79,11 @@ public final class Traffic implements AutoCloseable {
             traffic.threads.scheduleAtFixedRate(worker, offset, plan.pace().toNanos(), TimeUnit.NANOSECONDS);
         }
         return traffic;
+    }
+
+    /** False for the read that only records the condition of a compare-and-set, which no client sent. */
+    public static boolean isRequest(Operation operation) {
+        return !operation.client().endsWith(CONDITION_READER);
     }
 
     /** So far. */
@@ -210,7 +218,7 @@ public final class Traffic implements AutoCloseable {
             String value = name + "-" + written++;
             var operation =
                     recorder.invoke(name, key, Action.replace(found.value().toStringUtf8(), value));
-            var seen = recorder.invoke(name + "-saw", key, Action.get());
+            var seen = recorder.invoke(name + CONDITION_READER, key, Action.get());
             switch (client.putIf(
                     new Condition.Version(found.version()), bytes, ByteString.copyFromUtf8(value), options)) {
                 case ConditionalOutcome.Ended(WriteOutcome outcome) -> {
