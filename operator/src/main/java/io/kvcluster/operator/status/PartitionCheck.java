@@ -100,7 +100,7 @@ final class PartitionCheck {
         int needed = Math.min(ring.needs(partition).copy(), Math.max(1, replicas.size() - 1));
         long remaining =
                 ring.members().stream().filter(member -> !member.getDiskGone()).count();
-        return survivors(replicas) < needed || 2 * survivors(ring.members()) <= remaining;
+        return survivors(replicas) < needed || 2 * survivors(ring.members()) < remaining;
     }
 
     private long survivors(List<Member> candidates) {

@@ -21,8 +21,9 @@ record ReplicaSet(
     /** The sets that requests need: during a move, both the current and the target replicas. */
     static List<ReplicaSet> of(Ring ring, int partition) {
         boolean readsTarget = ring.moves(partition) && ring.move(partition).getPhase() == MovePhase.READ_NEW;
+        int copies = readsTarget ? lowestCopies(ring, partition) : ring.write(partition);
         ReplicaSet current = ring.hasSingleLeader(partition)
-                ? singleLeader(ring.replicas(partition), currentCopies(ring, partition), ring.write(partition))
+                ? singleLeader(ring.replicas(partition), copies, ring.write(partition))
                 : leaderless(ring.replicas(partition), ring.read(partition), ring.write(partition), !readsTarget);
         // While new replicas copy the data, a leader commits without them.
         if (!ring.moves(partition) || (ring.isWrittenByLeader(partition) && isCopying(ring, partition))) {
@@ -41,12 +42,12 @@ record ReplicaSet(
         return ring.move(partition).getPhase() == MovePhase.COPY;
     }
 
-    /** While only the write quorum is lowered, the group already commits with the lower one. */
-    private static int currentCopies(Ring ring, int partition) {
-        boolean sameGroup = ring.targetHasSingleLeader(partition)
-                && ring.holders(partition).size() == ring.replicas(partition).size()
-                && ring.target(partition).size() == ring.replicas(partition).size();
-        return sameGroup ? Math.min(ring.write(partition), ring.targetWrite(partition)) : ring.write(partition);
+    /** In the last phase of a move that lowers the write quorum, the group already commits with the lower one. */
+    private static int lowestCopies(Ring ring, int partition) {
+        int target = ring.targetHasSingleLeader(partition)
+                ? ring.targetWrite(partition)
+                : ring.target(partition).size() / 2 + 1;
+        return Math.min(ring.write(partition), target);
     }
 
     /** @param electedFor the write quorum from which the size of an election is derived */

@@ -123,6 +123,13 @@ class AvailabilityTest {
     }
 
     @Test
+    void oneLostVolumeOfTwoIsReplacedWithoutARecovery() {
+        world = cluster("replicas: 2, replicationFactor: 2");
+        loseVolume(B);
+        assertUnavailable("QuorumLost");
+    }
+
+    @Test
     void aReplacementThatTheQuorumNeedsIsARebuild() {
         world = cluster("replicas: 3, replicationFactor: 2");
         loseVolume(B);
@@ -303,8 +310,8 @@ class AvailabilityTest {
                         .setRead(1)
                         .setWrite(2)
                         .setSingleLeader(true)
-                        .setPhase(MovePhase.COPY)
-                        .setCopyEpoch(3)));
+                        .setPhase(MovePhase.READ_NEW)
+                        .setCopyEpoch(2)));
         leads(A, 1, ALL);
         world.dead(C);
         assertDegraded("MembersMissing");
