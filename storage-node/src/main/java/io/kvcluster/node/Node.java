@@ -153,7 +153,9 @@ final class Node {
         // 3. from here on the outside is heard
         metrics.observe(new RoomGauges(core, health, repairs, operations, clients, http, environment.clock()));
         health.enter(Phase.WAITING_FOR_RING, "no ring yet");
-        core.start();
+        Optional<MountedRing> mounted = Optional.ofNullable(config.ringFile())
+                .map(file -> new MountedRing(() -> read(file), core.keeper(), core.ringLoop(), MOUNTED_RING_EVERY));
+        core.start(mounted.flatMap(MountedRing::read));
         NodeStatusReport status = new NodeStatusReport(
                 info,
                 environment.clock(),
@@ -162,10 +164,7 @@ final class Node {
                         health, core.store(), core.keeper(), core.members(), core.peers(), repairs, core.moves()));
         transport.start(List.of(new NodeAdminService(
                 core.keeper(), core.addresses(), core.peerLoop(), status, core.moves()::progress, repairs::ask)));
-        Path mounted = config.ringFile();
-        if (mounted != null) {
-            new MountedRing(() -> read(mounted), core.keeper(), core.ringLoop(), MOUNTED_RING_EVERY).start();
-        }
+        mounted.ifPresent(MountedRing::start);
         LOG.info("event=started httpPort={} clientPort={} peerPort={}", http.port(), clients.port(), transport.port());
     }
 

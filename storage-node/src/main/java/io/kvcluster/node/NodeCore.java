@@ -51,9 +51,11 @@ import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.resolver.ConflictResolver;
+import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -144,6 +146,7 @@ public final class NodeCore {
     private final Members members;
     private final List<PartitionReplica> replicas;
     private final Coordination coordination;
+    private final ExclusionGate clients;
     private final Repair repair;
     private final Groups groups;
     private final RequestTable requests;
@@ -217,7 +220,7 @@ public final class NodeCore {
                 new Groups.Setup(
                         self.storeId(),
                         environment.clock(),
-                        keeper::current,
+                        keeper::currentUnlessExcluded,
                         policies,
                         replicas,
                         loops,
@@ -238,7 +241,7 @@ public final class NodeCore {
                 new RepairSetup(
                         self.storeId(),
                         environment.clock(),
-                        keeper::current,
+                        keeper::currentUnlessExcluded,
                         replicas.stream().map(PartitionReplica::repair).toList(),
                         loops,
                         peers,
@@ -272,6 +275,7 @@ public final class NodeCore {
                         missedWrites(repair),
                         groups),
                 listeners.operations());
+        clients = new ExclusionGate(settings.name(), keeper, coordination);
 
         // 7. what peers ask for
         requests = new RequestTable(new RequestTable.Setup(
@@ -328,12 +332,17 @@ public final class NodeCore {
 
     /** From here on clients and peers are served. Once. @throws IOException when the ring of the last life cannot be read */
     public void start() throws IOException {
+        start(Optional.empty());
+    }
+
+    /** As {@link #start()}. @param mounted the ring in the mounted file, which may be newer than the stored one */
+    public void start(Optional<Ring> mounted) throws IOException {
         coordination.open();
         peers.start(requests);
         keeper.listen(ringLoop, addresses::adopted);
         keeper.listenMembership(ringLoop, listeners.membership());
         addresses.open();
-        keeper.open();
+        keeper.open(mounted);
         repair.start();
         keeper.listen(ringLoop, ring -> repair.ringAdopted());
         groups.start();
@@ -363,15 +372,15 @@ public final class NodeCore {
 
     /** What clients' commands go to. */
     public KeyLister keys() {
-        return coordination.keys();
+        return clients;
     }
 
     public KeyFinder finder() {
-        return coordination.finder();
+        return clients;
     }
 
     public CommandHandler handler() {
-        return coordination.handler();
+        return clients;
     }
 
     /** By partition; each touched on its loop alone. */

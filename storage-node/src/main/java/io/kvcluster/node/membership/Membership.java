@@ -8,7 +8,7 @@ public sealed interface Membership {
     /** The ring in use names this store. */
     record Member() implements Membership {}
 
-    /** A ring exists that does not name this store: it serves nothing. {@code why} is a sentence for people. */
+    /** A ring exists that does not name this store, or excludes it: it serves nothing. {@code why} is a sentence for people. */
     record NotNamed(String why) implements Membership {}
 
     /** Two rings of one epoch have been seen: it serves by the one in use, and people must find out why. */

@@ -38,6 +38,17 @@ public final class MountedRing {
         this.every = every;
     }
 
+    /** The file's ring, for {@link RingKeeper#open(Optional)}. Blocks. Empty if there is no valid one; polling logs the reason. */
+    public Optional<Ring> read() {
+        try {
+            return source.read()
+                    .map(RingJson::read)
+                    .flatMap(check -> check instanceof RingCheck.Valid(Ring ring) ? Optional.of(ring) : Optional.empty());
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
     /** Reads it at once, and again and again. */
     public void start() {
         loop.post(this::poll);

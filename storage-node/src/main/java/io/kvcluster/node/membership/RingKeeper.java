@@ -40,6 +40,8 @@ public final class RingKeeper implements RingExchange {
     private volatile @Nullable Ring current;
     private volatile Membership membership = new Membership.Waiting();
 
+    private volatile @Nullable String exclusion;
+
     /** Keeper's loop: until then offers are NOT_READY. */
     private boolean open;
 
@@ -63,11 +65,26 @@ public final class RingKeeper implements RingExchange {
      * @throws IOException naming the file when it cannot be read or is damaged: going on without it could accept an older ring
      */
     public void open() throws IOException {
+        open(Optional.empty());
+    }
+
+    /**
+     * As {@link #open()}, but the mounted ring replaces the stored one before anything is served. A store that a forced recovery
+     * excluded while it was down therefore never serves under its old ring.
+     */
+    public void open(Optional<Ring> mounted) throws IOException {
         Optional<Ring> kept = file.exists() ? Optional.of(parse(file.read())) : Optional.empty();
         loop.post(() -> {
             open = true;
-            kept.ifPresent(this::publish);
+            kept.ifPresent(ring -> resume(ring, mounted));
         });
+    }
+
+    private void resume(Ring kept, Optional<Ring> mounted) {
+        Optional<Ring> newer = mounted.filter(ring -> EpochRule.judge(kept, ring) instanceof EpochRule.Accept);
+        if (newer.isEmpty() || !(judgeOwnEntry(newer.get(), true, "the mounted file") instanceof Adopted)) {
+            publish(kept);
+        }
     }
 
     private Ring parse(String json) throws IOException {
@@ -86,6 +103,17 @@ public final class RingKeeper implements RingExchange {
     /** The ring in use, durable on this node; null before the first. Any thread. */
     public @Nullable Ring current() {
         return current;
+    }
+
+    /** Why a forced recovery bars this store from serving, with the remedy; null if it does not. Never reset. Any thread. */
+    public @Nullable String exclusion() {
+        return exclusion;
+    }
+
+    /** As {@link #current}, but null for an excluded store, so that background work neither moves nor deletes its data. Any thread. */
+    public @Nullable Ring currentUnlessExcluded() {
+        Ring ring = current; // read first: the exclusion is set before its ring is published
+        return exclusion == null ? ring : null;
     }
 
     /** Any thread. */
@@ -152,7 +180,7 @@ public final class RingKeeper implements RingExchange {
 
     private RingDecision judge(Ring candidate, String source) {
         return switch (EpochRule.judge(current, identity.clusterId(), candidate)) {
-            case EpochRule.Accept() -> judgeOwnEntry(candidate, source);
+            case EpochRule.Accept() -> judgeOwnEntry(candidate, current != null, source);
             case EpochRule.Same() -> new Known(candidate);
             case EpochRule.Older(long epoch) ->
                 new Refused(Cause.OLDER, "epoch " + candidate.epoch() + " is older than " + epoch + " in use");
@@ -165,11 +193,15 @@ public final class RingKeeper implements RingExchange {
         };
     }
 
-    private RingDecision judgeOwnEntry(Ring candidate, String source) {
+    private RingDecision judgeOwnEntry(Ring candidate, boolean wasMember, String source) {
+        // Before the ring is written: a full disk must not keep an excluded store in service.
+        if (noteExclusion(candidate)) {
+            return keep(candidate, source);
+        }
         Optional<Member> own = candidate.member(identity.storeId());
         // a store that was a member goes on with the cluster's rings: they name the stores to which it gives what it
         // still holds
-        if (own.isEmpty() && current == null) {
+        if (own.isEmpty() && !wasMember) {
             String why = "the ring of epoch " + candidate.epoch() + " does not name store " + identity.storeId();
             enter(new Membership.NotNamed(why));
             return new Refused(Cause.NOT_NAMED, why);
@@ -198,13 +230,28 @@ public final class RingKeeper implements RingExchange {
         return new Adopted(candidate);
     }
 
+    /** Returns whether this store is excluded, by this ring or an earlier one. */
+    private boolean noteExclusion(Ring ring) {
+        if (exclusion == null && ring.isExcluded(identity.storeId())) {
+            String why = "a forced recovery excluded store " + identity.storeId()
+                    + " from the cluster; delete this pod and its PersistentVolumeClaim so that it rejoins with an empty store";
+            exclusion = why;
+            log.error("event=store-excluded epoch={} message=\"{}\"", ring.epoch(), why);
+            enter(new Membership.NotNamed(why));
+        }
+        return exclusion != null;
+    }
+
     private void publish(Ring ring) {
+        boolean excluded = noteExclusion(ring);
         current = ring;
-        enter(
-                ring.member(identity.storeId()).isPresent()
-                        ? new Membership.Member()
-                        : new Membership.NotNamed(
-                                "the ring of epoch " + ring.epoch() + " no longer names store " + identity.storeId()));
+        if (!excluded) {
+            enter(
+                    ring.member(identity.storeId()).isPresent()
+                            ? new Membership.Member()
+                            : new Membership.NotNamed("the ring of epoch " + ring.epoch() + " no longer names store "
+                                    + identity.storeId()));
+        }
         for (Listener listener : listeners) {
             listener.loop.post(() -> listener.adopted.accept(ring));
         }
@@ -228,6 +275,12 @@ public final class RingKeeper implements RingExchange {
     public @Nullable RingTable table() {
         Ring now = current;
         return now == null ? null : now.table();
+    }
+
+    @Override
+    public boolean isSeparatedFrom(String storeId) {
+        Ring now = current;
+        return exclusion != null || (now != null && now.isExcluded(storeId));
     }
 
     @Override

@@ -18,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 final class Inbound {
     private final HlcObserver hlc;
     private final Clock clock;
+    private final RingExchange rings;
     private final PendingRequests[] tables;
     private final PeerCounters counters;
     private final Links links;
     private volatile @Nullable PeerRequestHandler handler;
 
-    Inbound(HlcObserver hlc, Clock clock, PendingRequests[] tables, PeerCounters counters, Links links) {
-        this.hlc = hlc;
-        this.clock = clock;
+    Inbound(PeerWiring wiring, PendingRequests[] tables, PeerCounters counters, Links links) {
+        this.hlc = wiring.hlc();
+        this.clock = wiring.clock();
+        this.rings = wiring.rings();
         this.tables = tables;
         this.counters = counters;
         this.links = links;
@@ -76,7 +78,14 @@ final class Inbound {
     private void sort(Peer from, Session session, List<PeerMessage> messages, long hlc) {
         @Nullable List<PeerMessage>[] answers = newLists(tables.length);
         List<PeerMessage> requests = List.of();
+        boolean separated = rings.isSeparatedFrom(from.storeId);
         for (PeerMessage message : messages) {
+            if (separated && !isGossip(message)) {
+                if (isRequest(message)) {
+                    session.answer(Refusals.excluded(message, rings.table()));
+                }
+                continue;
+            }
             if (isAnswer(message)) {
                 addAnswer(answers, message);
                 continue;
@@ -109,6 +118,15 @@ final class Inbound {
         }
     }
 
+    private static boolean isGossip(PeerMessage message) {
+        return !isAnswer(message) && (message.hasHeartbeat() || message.hasRingUpdate());
+    }
+
+    /** Its sender waits for a response. */
+    private static boolean isRequest(PeerMessage message) {
+        return message.getId() != 0 && message.getBodyCase() != BodyCase.BODY_NOT_SET && !isAnswer(message);
+    }
+
     /** A request has an odd number, and its answer the next one. A ring that nobody asked for has no id. */
     private static boolean isAnswer(PeerMessage message) {
         return message.getRefusalValue() != 0
@@ -133,7 +151,7 @@ final class Inbound {
 
     private static void refuse(Session session, PeerFrame frame) {
         for (PeerMessage message : frame.getMessagesList()) {
-            if (message.getId() != 0 && message.getBodyCase() != BodyCase.BODY_NOT_SET && !isAnswer(message)) {
+            if (isRequest(message)) {
                 session.answer(Refusals.of(message, PeerStatus.PEER_CLOCK_SKEW, null));
             }
         }

@@ -35,7 +35,7 @@ final class Links {
         this.peers = peers;
         this.tables = tables;
         this.counters = counters;
-        this.inbound = new Inbound(wiring.hlc(), wiring.clock(), tables, counters, this);
+        this.inbound = new Inbound(wiring, tables, counters, this);
         this.pending = new PendingLinks(config, wiring, this);
         this.clocks = new ClockWatch(wiring.clock(), wiring.time(), wiring.hlc());
         this.duplicates = new DuplicateLinks(config, wiring);

@@ -78,11 +78,16 @@ public final class PeerNetwork implements Peers {
         });
     }
 
+    /** Null also for a peer from which a forced recovery separates this store: it gets no request and counts as down. */
+    private @Nullable Peer usable(String storeId) {
+        return wiring.rings().isSeparatedFrom(storeId) ? null : peers.find(storeId);
+    }
+
     @Override
     public void ask(
             String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener) {
         PendingRequests table = tableOf(loop);
-        Peer peer = peers.find(storeId);
+        Peer peer = usable(storeId);
         Session session = peer == null ? null : peer.foreground.established;
         if (peer == null || session == null) {
             table.refuse(listener);
@@ -95,7 +100,7 @@ public final class PeerNetwork implements Peers {
     public void askInBulk(
             String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener) {
         PendingRequests table = tableOf(loop);
-        Peer peer = peers.find(storeId);
+        Peer peer = usable(storeId);
         if (peer == null) {
             table.refuse(listener);
             return;
@@ -111,7 +116,7 @@ public final class PeerNetwork implements Peers {
 
     @Override
     public boolean tell(String storeId, PeerMessage.Builder message) {
-        Peer peer = peers.find(storeId);
+        Peer peer = usable(storeId);
         Session session = peer == null ? null : peer.foreground.established;
         PeerMessage built = message.clearId().build();
         return peer != null
@@ -122,19 +127,19 @@ public final class PeerNetwork implements Peers {
 
     @Override
     public boolean isUp(String storeId) {
-        Peer peer = peers.find(storeId);
+        Peer peer = usable(storeId);
         return peer == null ? storeId.equals(wiring.self().storeId()) : peer.up;
     }
 
     @Override
     public boolean isReady(String storeId) {
-        Peer peer = peers.find(storeId);
+        Peer peer = usable(storeId);
         return peer == null ? storeId.equals(wiring.self().storeId()) : peer.up && peer.ready;
     }
 
     @Override
     public boolean isLinked(String storeId) {
-        Peer peer = peers.find(storeId);
+        Peer peer = usable(storeId);
         return peer == null ? storeId.equals(wiring.self().storeId()) : peer.foreground.established != null;
     }
 

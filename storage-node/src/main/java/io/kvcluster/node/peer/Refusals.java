@@ -27,7 +27,21 @@ final class Refusals {
             .setNotApplied(true)
             .build();
 
+    private static final Failure FORWARD_EXCLUDED = Failure.newBuilder()
+            .setReason(Reason.WRONG_EPOCH)
+            .setMessage("a forced recovery excluded the node that received the request, or the replica to which it forwarded it")
+            .setNotApplied(true)
+            .setRetryable(true)
+            .build();
+
     private Refusals() {}
+
+    /** For a request to or from a store that a forced recovery excluded. */
+    static PeerMessage.Builder excluded(PeerMessage request, @Nullable RingTable ring) {
+        return request.getBodyCase() == BodyCase.FORWARD_REQUEST
+                ? forward(request, FORWARD_EXCLUDED)
+                : of(request, PeerStatus.PEER_WRONG_EPOCH, ring);
+    }
 
     /** In the form of the request. @param newer the ring that its sender lacks */
     static PeerMessage.Builder of(PeerMessage request, PeerStatus why, @Nullable RingTable newer) {

@@ -8,6 +8,11 @@ public interface RingExchange {
     /** The ring in use, to send; null before the first. Any thread. */
     @Nullable RingTable table();
 
+    /** Whether a forced recovery excluded the peer or this store. The two then exchange only heartbeats and rings. Any thread. */
+    default boolean isSeparatedFrom(String storeId) {
+        return false;
+    }
+
     /** A peer sent its ring. Any thread; must not block. */
     void offered(String fromStoreId, RingTable ring);
 

@@ -17,12 +17,17 @@ import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.RingJson;
+import io.kvcluster.ring.change.ForcedRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +100,52 @@ class RingKeeperTest {
                 assertThat(refused.why()).contains(word);
             }
         });
+    }
+
+    @Test
+    void aRestartingStoreLearnsOfItsExclusionFromTheMountedRingBeforeItServes() throws IOException {
+        RingTable ring = first("a", "b", "c");
+        offer(ring);
+        List<Membership> heard = new ArrayList<>();
+        keeper = new RingKeeper(identity, disk, loop);
+        keeper.listenMembership(loop, heard::add);
+
+        keeper.open(Optional.of(withoutThisStore(ring)));
+        world.runForMillis(1);
+
+        assertThat(heard).doesNotContain(new Membership.Member()).last().isInstanceOf(Membership.NotNamed.class);
+        assertThat(keeper.exclusion()).contains("excluded store " + identity.storeId, "PersistentVolumeClaim");
+        assertThat(keeper.currentUnlessExcluded()).isNull();
+        start(Integer.MAX_VALUE);
+        assertThat(keeper.exclusion()).as("after a restart without the file").isNotNull();
+    }
+
+    @Test
+    void anOlderMountedRingDoesNotReplaceTheStoredOne() throws IOException {
+        RingTable ring = first("a", "b", "c");
+        offer(TestRings.next(ring));
+        keeper = new RingKeeper(identity, disk, loop);
+
+        keeper.open(Optional.of(Ring.require(ring)));
+        world.runForMillis(1);
+
+        assertThat(keeper.current().epoch()).isEqualTo(2);
+    }
+
+    @Test
+    void anExclusionTakesEffectEvenIfTheRingCannotBeWritten() throws IOException {
+        RingTable ring = first("a", "b", "c");
+        offer(ring);
+        start(0);
+
+        assertRefused(offer(withoutThisStore(ring).table()), Cause.NOT_READY);
+
+        assertThat(keeper.membership()).isInstanceOf(Membership.NotNamed.class);
+        assertThat(keeper.isSeparatedFrom(TestRings.storeId("b"))).isTrue();
+    }
+
+    private Ring withoutThisStore(RingTable ring) {
+        return ((RingCheck.Valid) ForcedRecovery.apply(Ring.require(ring), Set.of(identity.storeId))).ring();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.kvcluster.node.rpc.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.kvcluster.node.rpc.ClientRing;
 import io.kvcluster.node.rpc.ClusterView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.Problem;
@@ -29,6 +30,7 @@ final class GrpcCluster extends ClusterServiceGrpc.ClusterServiceImplBase {
     public void getRing(GetRingRequest request, StreamObserver<GetRingResponse> client) {
         answer(
                 cluster.ring()
+                        .map(ring -> ClientRing.of(ring, request.getIncludeRecovery()))
                         .map(ring -> GetRingResponse.newBuilder().setRing(ring).build()),
                 client);
     }

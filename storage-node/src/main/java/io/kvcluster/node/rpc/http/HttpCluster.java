@@ -3,9 +3,12 @@ package io.kvcluster.node.rpc.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.rpc.ClientRing;
 import io.kvcluster.node.rpc.ClusterView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.proto.kv.GetMappingResponse;
 import io.kvcluster.proto.kv.MovingTo;
 import io.kvcluster.proto.kv.NodeView;
@@ -18,6 +21,9 @@ import java.util.Optional;
 
 /** /mapping, /nodes, /ring: what this node knows, from its published snapshots. */
 final class HttpCluster {
+    private static final String INCLUDE = "include";
+    private static final String RECOVERY = "recovery";
+
     private final NodeInfo info;
     private final ClusterView cluster;
 
@@ -66,9 +72,20 @@ final class HttpCluster {
 
     /** The canonical text, of which the ring carries the hash. */
     HttpAnswer ring(HttpCall call) {
-        call.query().read(List.of());
+        String include =
+                call.query().read(List.of(INCLUDE)).text(INCLUDE).orElse("");
         call.body().refuseAny("GET");
+        if (!include.isEmpty() && !include.equals(RECOVERY)) {
+            throw new InvalidRequest(
+                            Reason.INVALID_PARAMETER,
+                            INCLUDE,
+                            InvalidRequest.shorten(include),
+                            RECOVERY,
+                            "query parameter 'include' is '" + InvalidRequest.shorten(include) + "', but must be recovery")
+                    .refused();
+        }
         return cluster.ring()
+                .map(ring -> ClientRing.of(ring, include.equals(RECOVERY)))
                 .map(ring -> HttpAnswer.json(200, RingJson.write(ring).getBytes(StandardCharsets.UTF_8)))
                 .orElseGet(() -> HttpProblems.answer(Problem.noRing()));
     }

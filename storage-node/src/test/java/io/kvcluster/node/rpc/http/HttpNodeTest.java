@@ -97,6 +97,13 @@ class HttpNodeTest {
     }
 
     @Test
+    void onlyTheRecoveryRecordCanBeIncludedInTheRing() throws Exception {
+        assertThat(get("/ring?include=recovery").status()).isEqualTo(200);
+        assertThat(get("/ring?include=all").json().get("detail").textValue())
+                .isEqualTo("query parameter 'include' is 'all', but must be recovery");
+    }
+
+    @Test
     void beforeTheFirstRingItSaysSo() throws Exception {
         node.ring = false;
         for (String path : new String[] {"/ring", "/mapping?key=a"}) {

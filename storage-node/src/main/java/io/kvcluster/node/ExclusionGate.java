@@ -1,0 +1,63 @@
+package io.kvcluster.node;
+
+import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.CommandHandler;
+import io.kvcluster.node.command.KeyFinder;
+import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.coordinator.Coordination;
+import io.kvcluster.node.membership.RingKeeper;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses all client requests once a forced recovery has excluded this node's store: its data is no longer the cluster's. Any thread. */
+final class ExclusionGate implements CommandHandler, KeyLister, KeyFinder {
+    private final String name;
+    private final RingKeeper keeper;
+    private final Coordination coordination;
+
+    ExclusionGate(String name, RingKeeper keeper, Coordination coordination) {
+        this.name = name;
+        this.keeper = keeper;
+        this.coordination = coordination;
+    }
+
+    @Override
+    public void handle(Command command, Consumer<Outcome> done) {
+        Outcome.NotApplied refusal = refusal();
+        if (refusal == null) {
+            coordination.handler().handle(command, done);
+        } else {
+            done.accept(refusal);
+        }
+    }
+
+    @Override
+    public void list(KeyLister.Question question, Consumer<KeyLister.Answer> done) {
+        Outcome.NotApplied refusal = refusal();
+        if (refusal == null) {
+            coordination.keys().list(question, done);
+        } else {
+            done.accept(new KeyLister.Answer.Refused(refusal));
+        }
+    }
+
+    @Override
+    public void find(KeyFinder.Question question, Consumer<KeyFinder.Answer> done) {
+        Outcome.NotApplied refusal = refusal();
+        if (refusal == null) {
+            coordination.finder().find(question, done);
+        } else {
+            done.accept(new KeyFinder.Answer.Refused(refusal));
+        }
+    }
+
+    /** Retryable, because another node can serve the request. */
+    private Outcome.@Nullable NotApplied refusal() {
+        String exclusion = keeper.exclusion();
+        return exclusion == null
+                ? null
+                : new Outcome.NotApplied(Reason.NO_RING, true, "node " + name + ": " + exclusion);
+    }
+}
