@@ -1,5 +1,6 @@
 package io.kvcluster.operator.cluster;
 
+import io.kvcluster.operator.moves.RecoveryRequest;
 import io.kvcluster.operator.moves.ReplacedStores;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.observation.Check;
@@ -26,7 +27,7 @@ final class LostStores {
                         && world.hasLostStore(member)
                         && !ReplacedStores.isReplaceable(world, member)) {
                     waits.add(new Wait(
-                            Check.STORE_LOST, "Pod/" + member.getName(), why(world, ring, member), remedy(member)));
+                            Check.STORE_LOST, "Pod/" + member.getName(), why(world, ring, member), remedy(member) + "; " + RecoveryRequest.hint(world)));
                 }
             }
         }

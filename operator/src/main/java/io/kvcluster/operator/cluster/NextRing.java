@@ -4,6 +4,7 @@ import io.kvcluster.crd.Durability;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.ReplicationDelay;
 import io.kvcluster.operator.moves.MoveProgress;
+import io.kvcluster.operator.moves.RecoveryRequest;
 import io.kvcluster.operator.moves.RingMoves;
 import io.kvcluster.operator.nodeadmin.WatchState;
 import io.kvcluster.operator.observation.Check;
@@ -37,16 +38,21 @@ final class NextRing {
         RingMoves.staleMarks(world, ring).forEach(mark -> steps.add(new Step.UnmarkDrained(mark.claim(), mark.uid())));
         RingMoves.Decision moves = RingMoves.decide(world, ring);
         waits.addAll(moves.waits());
-        Optional<Step> next = next(world, ring, moves, waits);
-        if (given && next.isPresent()) {
-            Optional<Wait> minority = minority(world, ring);
-            minority.ifPresentOrElse(waits::add, () -> steps.add(next.get()));
+        Optional<Step.AdvanceRing> next = next(world, ring, moves, waits);
+        switch (RecoveryRequest.decide(world, ring, waits)) {
+            case RecoveryRequest.Apply(Ring recovered, String summary) ->
+                steps.add(new Step.ForcedRecovery(recovered, summary));
+            case RecoveryRequest.Refuse(String annotation) -> steps.add(new Step.RefuseRecovery(annotation));
+            case RecoveryRequest.None() ->
+                next.filter(_ -> given)
+                        .ifPresent(step ->
+                                minority(world, ring, step.next()).ifPresentOrElse(waits::add, () -> steps.add(step)));
         }
         moves.marks().forEach(mark -> steps.add(new Step.MarkDrained(mark.claim(), mark.uid(), mark.storeId())));
         return moves.progress();
     }
 
-    private static Optional<Step> next(Observation world, Ring ring, RingMoves.Decision moves, List<Wait> waits) {
+    private static Optional<Step.AdvanceRing> next(Observation world, Ring ring, RingMoves.Decision moves, List<Wait> waits) {
         Defaults wanted = defaults(world, ring, waits);
         // a ring with a single leader has no siblings, so the leader goes first
         boolean later = ring.table().getMode() == Mode.SINGLE_LEADER
@@ -97,7 +103,7 @@ final class NextRing {
                 : wanted;
     }
 
-    private static Optional<Step> ofOtherDefaults(Observation world, Ring ring, Defaults wanted, List<Wait> waits) {
+    private static Optional<Step.AdvanceRing> ofOtherDefaults(Observation world, Ring ring, Defaults wanted, List<Wait> waits) {
         return switch (RingChange.next(ring, table -> table.setDefaults(wanted))) {
             case RingCheck.Valid(Ring next) ->
                 Optional.of(new Step.AdvanceRing(next, difference(ring.defaults(), wanted), false));
@@ -112,18 +118,20 @@ final class NextRing {
         };
     }
 
-    private static Optional<Wait> minority(Observation world, Ring ring) {
-        long told = ring.members().stream()
-                .filter(member -> usesIt(world, ring, member))
-                .count();
-        return 2 * told > ring.members().size()
+    /** Members whose disks are gone, in this ring or the next, will never report and do not count. */
+    private static Optional<Wait> minority(Observation world, Ring ring, Ring next) {
+        List<Member> voters = ring.members().stream()
+                .filter(member -> !next.member(member.getStoreId()).orElse(member).getDiskGone())
+                .toList();
+        long told = voters.stream().filter(member -> usesIt(world, ring, member)).count();
+        return voters.isEmpty() || 2 * told > voters.size()
                 ? Optional.empty()
                 : Optional.of(new Wait(
                         Check.WAITING_FOR_MAJORITY,
                         "KvCluster/" + world.key().name(),
-                        told + " of the " + ring.members().size() + " members told that they use the ring of epoch "
+                        told + " of the " + voters.size() + " members told that they use the ring of epoch "
                                 + ring.epoch() + "; the next one is made when more than half do",
-                        "more than half of the members report"));
+                        "more than half of the members report; " + RecoveryRequest.hint(world)));
     }
 
     private static boolean usesIt(Observation world, Ring ring, Member member) {

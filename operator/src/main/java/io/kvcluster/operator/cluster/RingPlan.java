@@ -3,6 +3,7 @@ package io.kvcluster.operator.cluster;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.operator.moves.LedByOne;
 import io.kvcluster.operator.moves.MoveProgress;
+import io.kvcluster.operator.moves.ReplacedStores;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
 import io.kvcluster.operator.nodeadmin.Publication;
@@ -20,6 +21,7 @@ import io.kvcluster.ring.EpochRule;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -141,16 +143,20 @@ final class RingPlan {
                     "two operators wrote rings; find out which one the majority of members has");
             return;
         }
-        long told = found.members().stream()
+        // A store that is known to be gone never reports, and no newer ring can come back from it.
+        List<Member> remaining = found.members().stream()
+                .filter(member -> !member.getDiskGone() && !ReplacedStores.isReplaceable(world, member))
+                .toList();
+        long told = remaining.stream()
                 .filter(member -> world.report(member)
                         .filter(report -> report.clusterId().equals(found.clusterId()))
                         .isPresent())
                 .count();
-        if (2 * told <= found.members().size()) {
+        if (2 * told <= remaining.size()) {
             hold(
                     Check.WAITING_FOR_MAJORITY,
                     "KvCluster/" + world.key().name(),
-                    told + " of the " + found.members().size() + " last known members told their ring",
+                    told + " of the " + remaining.size() + " last known members told their ring",
                     "more than half of them start and report");
             return;
         }
@@ -226,7 +232,8 @@ final class RingPlan {
         List<NodeTarget> then = new ArrayList<>();
         for (Member member : ring.members()) {
             Optional<PodView> pod = world.pod(member.getName());
-            if (world.report(member).filter(NodeReport::takesRings).isPresent()
+            if (!ring.isExcluded(member.getStoreId())
+                    && world.report(member).filter(NodeReport::takesRings).isPresent()
                     && !pod.flatMap(PodView::state)
                             .flatMap(WatchState::acknowledged)
                             .map(known -> known.covers(publication))
@@ -234,12 +241,24 @@ final class RingPlan {
                 pod.flatMap(PodView::target).ifPresent((gains(ring, member) ? first : then)::add);
             }
         }
-        for (List<NodeTarget> targets : List.of(first, then)) {
+        for (List<NodeTarget> targets : List.of(first, then, uninformed(ring))) {
             if (!targets.isEmpty()) {
                 steps.add(new Step.PushRing(publication, targets));
             }
         }
         return !first.isEmpty() || !then.isEmpty();
+    }
+
+    /** Pods with excluded stores that do not know of the last recovery. They stop serving when they get the ring; nothing waits for them. */
+    private List<NodeTarget> uninformed(Ring ring) {
+        return world.pods().values().stream()
+                .filter(pod -> pod.ringEpoch() < ring.recoveryEpoch()
+                        && pod.report()
+                                .filter(report -> report.isServing() && ring.isExcluded(report.storeId()))
+                                .isPresent())
+                .sorted(Comparator.comparing(PodView::name))
+                .flatMap(pod -> pod.target().stream())
+                .toList();
     }
 
     private static boolean gains(Ring ring, Member member) {

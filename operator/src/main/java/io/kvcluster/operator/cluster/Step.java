@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
 import io.kvcluster.operator.nodeadmin.Publication;
+import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange.NewMember;
@@ -40,6 +41,7 @@ sealed interface Step {
     /** The step brings the cluster nearer to its spec; the others only record or pass on the present state. */
     default boolean isProgress() {
         return !(this instanceof RecordSpec
+                || this instanceof RefuseRecovery
                 || this instanceof PushRing
                 || this instanceof LabelClaim
                 || this instanceof UnmarkDrained);
@@ -172,6 +174,38 @@ sealed interface Step {
         @Override
         public String describe() {
             return "writes the ring of epoch " + next.epoch() + ": " + change;
+        }
+    }
+
+    /** Writes the ring of a forced recovery that an administrator confirmed. */
+    record ForcedRecovery(Ring next, String summary) implements Step {
+        @Override
+        public boolean needsRecheck() {
+            return true;
+        }
+
+        @Override
+        public String describe() {
+            return "forces a recovery with the ring of epoch " + next.epoch() + ". " + summary;
+        }
+    }
+
+    /** Overwrites a confirmation that does not match the cluster's state with the reason, so that it cannot apply later. */
+    record RefuseRecovery(String annotation) implements Step {
+        @Override
+        public boolean needsRecheck() {
+            return true;
+        }
+
+        /** The warning that follows is the event. */
+        @Override
+        public boolean isEvent() {
+            return false;
+        }
+
+        @Override
+        public String describe() {
+            return "sets " + Labels.FORCE_RECOVERY + " to: " + annotation;
         }
     }
 

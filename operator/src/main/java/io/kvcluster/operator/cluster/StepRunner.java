@@ -132,6 +132,14 @@ final class StepRunner {
                 write(live.orElseThrow(), advance.next());
                 yield List.of();
             }
+            case Step.ForcedRecovery recovery -> {
+                write(live.orElseThrow(), recovery.next());
+                yield List.of();
+            }
+            case Step.RefuseRecovery(String annotation) -> {
+                annotate(key, Labels.FORCE_RECOVERY, annotation);
+                yield List.of();
+            }
             case Step.PushRing push -> push(key, push);
             case Step.LabelClaim(String claim, String clusterId) -> {
                 label(key, claim, Labels.CLUSTER_ID, clusterId);

@@ -134,6 +134,9 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
                     "has not opened its store yet",
                     "the pod starts; its log says more"));
         }
+        if (ring.isExcluded(told.storeId())) {
+            return Optional.of(excluded(world, name, told.storeId()));
+        }
         if (ring.member(told.storeId()).isPresent()) {
             return Optional.of(
                     held(
@@ -147,6 +150,16 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
             return Optional.of(RingMoves.doesNotFollow(name));
         }
         return told.clusterId().isEmpty() ? Optional.empty() : returning(ring, name, told);
+    }
+
+    static Wait excluded(Observation world, String pod, String storeId) {
+        String namespace = " -n " + world.key().namespace();
+        return new Wait(
+                Check.EXCLUDED_STORE,
+                "Pod/" + pod,
+                pod + " has store " + storeId + ", which a forced recovery excluded. It serves nothing and cannot join",
+                "delete its volume and the pod, which discards that store's data: kubectl delete pvc " + Names.claim(pod)
+                        + namespace + " --wait=false && kubectl delete pod " + pod + namespace);
     }
 
     /** A store that was a member before joins as a new one, when it holds no data of its earlier life. */

@@ -43,6 +43,23 @@ final class DownMembers {
                 .toList();
     }
 
+    /** Neither the operator, nor the kubelet, nor a serving member has reached the member for at least this long. */
+    static boolean isUnreachableFor(Observation world, Ring ring, Member member, Duration least) {
+        return world.pod(member.getName())
+                        .filter(pod -> pod.isUp() || pod.isUndecided() || (pod.isReady() && !pod.isLeaving()))
+                        .isEmpty()
+                && hearer(world, ring, member).isEmpty()
+                && hasListened(world)
+                && downSince(world, member)
+                        .filter(since -> !since.plus(least).isAfter(world.now()))
+                        .isPresent();
+    }
+
+    /** This operator process has watched the nodes for long enough to have heard every one that is up. */
+    static boolean hasListened(Observation world) {
+        return isOver(world.watchedSince(), world.spec().healing().downAfter(), world.now());
+    }
+
     /** A serving member that hears it: then it is not gone, only the operator cannot reach it. */
     private static Optional<Member> hearer(Observation world, Ring ring, Member member) {
         return ring.members().stream()
@@ -70,7 +87,8 @@ final class DownMembers {
                         + " is down for longer than spec.healing.replaceAfter, but without it there are "
                         + remaining(ring, member) + " members for "
                         + world.spec().replicationFactor() + " copies: nobody can take its place",
-                "it comes back; or raise spec.replicas, so that others take over what it holds");
+                "it comes back; or raise spec.replicas, so that others take over what it holds; "
+ + RecoveryRequest.hint(world));
     }
 
     private static boolean isOverdue(Observation world, Member member) {
@@ -80,7 +98,7 @@ final class DownMembers {
                 && world.pod(member.getName())
                         .filter(pod -> pod.isUp() || pod.isUndecided())
                         .isEmpty()
-                && isOver(world.watchedSince(), healing.downAfter(), world.now())
+                && hasListened(world)
                 && isOver(downSince(world, member), healing.replaceAfter(), world.now());
     }
 

@@ -41,6 +41,13 @@ public final class PodRemoval {
         List<RingMoves.Mark> marks = new ArrayList<>();
         for (int ordinal = to; ordinal < from; ordinal++) {
             String pod = Names.pod(statefulSet, ordinal);
+            Optional<String> excluded = world.pod(pod)
+                    .flatMap(PodView::report)
+                    .map(NodeReport::storeId)
+                    .filter(store -> world.ring().filter(ring -> ring.isExcluded(store)).isPresent());
+            if (excluded.isPresent()) {
+                return new Held(DesiredMembers.excluded(world, pod, excluded.get()));
+            }
             Optional<String> obstacle = obstacle(world, pod);
             if (obstacle.isPresent()) {
                 return new Held(new Wait(

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Stores that are given up: their disk is known to be gone, or their member is down for too long ({@link DownMembers}). The claim
@@ -42,13 +43,18 @@ public final class ReplacedStores {
             boolean replaceable = isReplaceable(world, member);
             boolean due = replaceable || DownMembers.isDue(world, ring, member);
             if (member.getState() == MemberState.REPLACED) {
-                boolean known = member.getDiskGone() || isOnOtherClaim(world, member) || isSaidByHuman(world, member);
+                boolean known = member.getDiskGone() || isSaidByHuman(world, member);
+                if (!known && isOnOtherClaim(world, member)) {
+                    known = !holdsForOnlyCopy(world, ring, member, waits);
+                }
                 if (known || world.report(member).isEmpty()) {
                     gone.put(member.getStoreId(), known);
                 }
             } else if (isSaidByHuman(world, member)) {
                 gone.put(member.getStoreId(), true);
-            } else if (due && budget > 0) {
+            } else if (replaceable && holdsForOnlyCopy(world, ring, member, waits)) {
+                continue;
+            } else if (due && (budget > 0 || isRebuilding(ring))) {
                 budget--;
                 gone.put(member.getStoreId(), replaceable);
             } else if (due) {
@@ -56,6 +62,36 @@ public final class ReplacedStores {
             }
         }
         return gone;
+    }
+
+    private static boolean holdsForOnlyCopy(Observation world, Ring ring, Member member, List<Wait> waits) {
+        if (!mayHoldOnlyCopy(world, ring, member)) {
+            return false;
+        }
+        waits.add(new Wait(
+                Check.ONLY_COPY_LOST,
+                "Pod/" + member.getName(),
+                member.getName() + " lost store " + member.getStoreId()
+                        + " and may have been the leader. With quorums.write 1, acknowledged writes may exist only on that store,"
+                        + " so it is not replaced automatically",
+                "restore its volume; or accept the loss with kubectl kv recover " + world.key().name()
+                        + ", or with kubectl annotate kvc " + world.key().name() + " " + Labels.REPLACE_STORE + "="
+                        + member.getStoreId()));
+        return true;
+    }
+
+    /** A single leader with write quorum 1 acknowledges writes alone. If another live member leads, that member has them all. */
+    static boolean mayHoldOnlyCopy(Observation world, Ring ring, Member member) {
+        return IntStream.range(0, ring.partitions())
+                .filter(p -> ring.hasSingleLeader(p) && ring.write(p) == 1 && ring.isReplica(p, member.getStoreId()))
+                .anyMatch(p -> ring.holders(p).stream()
+                        .flatMap(other -> world.report(other).stream())
+                        .noneMatch(report -> report.load().led().containsKey(p)));
+    }
+
+    /** The rebuild after a forced recovery has not finished. The hourly limit does not apply to it. */
+    static boolean isRebuilding(Ring ring) {
+        return ring.members().stream().anyMatch(member -> ring.isExcluded(member.getStoreId()));
     }
 
     /** No store is given up, and none is to be. */
@@ -103,6 +139,7 @@ public final class ReplacedStores {
     public static Optional<String> times(Observation world, Ring next) {
         long more = next.members().stream()
                 .filter(member -> member.getState() == MemberState.REPLACED && !wasGivenUp(world, member))
+                .filter(member -> !next.isExcluded(member.getStoreId()))
                 .count();
         if (more == 0) {
             return Optional.empty();

@@ -174,8 +174,8 @@ public final class RingMoves {
     }
 
     /**
-     * A member that does not know moves would write to old replicas alone. So no move begins before each member said that it
-     * follows moves, silent members included, and none goes on when a serving member does not say so. Members that are given up are
+     * A member that does not know moves would write to old replicas alone. So no move begins before each member is known to
+     * follow moves, silent members included, and none goes on when a serving member does not say so. Members that are given up are
      * not asked, nor are stores that went with their claim: they never write again.
      */
     private Optional<Wait> somebodyDoesNotFollow(Ring next) {
@@ -185,7 +185,7 @@ public final class RingMoves {
                         .filter(then -> then.getState() != MemberState.REPLACED)
                         .isPresent())
                 .filter(member -> !ReplacedStores.isReplaceable(world, member))
-                .filter(member -> !(begun && isSilent(member)) && !saidThatItFollows(member))
+                .filter(member -> !(begun && isSilent(member)) && !MoveSupport.isKnown(world, ring, member))
                 .findFirst()
                 .map(member -> doesNotFollow(member.getName()));
     }
@@ -198,15 +198,6 @@ public final class RingMoves {
 
     private boolean isSilent(Member member) {
         return world.report(member).filter(NodeReport::isServing).isEmpty();
-    }
-
-    private boolean saidThatItFollows(Member member) {
-        return world.pod(member.getName())
-                .flatMap(StoreReports::last)
-                .filter(told -> told.isOf(member))
-                .map(NodeReport::moves)
-                .filter(NodeReport.Moves::follows)
-                .isPresent();
     }
 
     static Wait doesNotFollow(String pod) {
@@ -228,7 +219,7 @@ public final class RingMoves {
             switch (wait) {
                 case RingMachine.PartitionWait _ -> {}
                 case RingMachine.PlacementWait(String reason) ->
-                    waits.add(new Wait(Check.NO_PLACEMENT, cluster(), reason, "correct the spec"));
+                    waits.add(new Wait(Check.NO_PLACEMENT, cluster(), reason, placementRemedy()));
                 case RingMachine.MemberWait(String member, String reason) -> {
                     if (!stillGives(member)) {
                         waits.add(held(member, reason));
@@ -238,13 +229,19 @@ public final class RingMoves {
         }
     }
 
+    private String placementRemedy() {
+        return ReplacedStores.isRebuilding(ring)
+                ? "start the replacement pods on empty volumes, raise spec.replicas, or lower spec.replicationFactor"
+                : "correct the spec";
+    }
+
     private Wait held(String pod, String why) {
         boolean heard = world.pod(pod).flatMap(PodView::report).isPresent();
         return new Wait(
                 Check.MEMBER_HELD,
                 "Pod/" + pod,
                 pod + " " + why + (heard ? "" : "; " + pod + " is not heard"),
-                "what it names is there again; or set the spec back, which cancels");
+                "restore the missing members, or revert the spec to cancel the change; " + RecoveryRequest.hint(world));
     }
 
     private boolean stillGives(String pod) {

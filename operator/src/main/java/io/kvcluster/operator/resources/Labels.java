@@ -35,6 +35,8 @@ public final class Labels {
 
     /** On the KvCluster, by a human: the disk of the store of that id is gone for good, others are to take its place. */
     public static final String REPLACE_STORE = "kvcluster.io/replace-store";
+    /** On the KvCluster, by an administrator: confirms a forced recovery, as {@code EPOCH} or {@code EPOCH:MEMBER,MEMBER}. */
+    public static final String FORCE_RECOVERY = "kvcluster.io/force-recovery";
     /** On the ring's ConfigMap: when stores were given up lately. */
     public static final String GIVEN_UP = "kvcluster.io/given-up";
 

@@ -91,6 +91,9 @@ final class Stage {
     private BiConsumer<String, ReportBuilder> lie = (_, _) -> {};
     private List<Wait> waits = List.of();
     private @Nullable LaggingCaches caches;
+    /** The last epoch that assigned a partition without survivors. Its new replicas hold it, empty, before they know that ring. */
+    private long restartedEmptyAt;
+
     private int disks;
     private int sets;
     private int writesLeft = Integer.MAX_VALUE;
@@ -310,6 +313,11 @@ final class Stage {
             case Step.ShrinkStatefulSet shrink -> put(shrink.desired());
             case Step.StopPods stop -> put(stop.desired());
             case Step.AdvanceRing advance -> publish(advance.next());
+            case Step.ForcedRecovery recovery -> {
+                lost.addAll(recovery.next().table().getRecovery().getExcludedStoresList());
+                publish(recovery.next());
+            }
+            case Step.RefuseRecovery(String annotation) -> world.annotate(Labels.FORCE_RECOVERY, annotation);
             case Step.PushRing push -> push.targets().forEach(target -> take(push, target));
             case Step.LabelClaim label -> world.claimLabel(podOf(label.claim()), Labels.CLUSTER_ID, label.clusterId());
             case Step.MarkDrained mark -> world.claimLabel(podOf(mark.claim()), Labels.DRAINED, mark.storeId());
@@ -427,6 +435,7 @@ final class Stage {
         String other = hashes.put(next.epoch(), next.hash());
         assertThat(other).as("epoch %d is written once", next.epoch()).isNull();
         written.add(next);
+        Ring before = newest;
         newest = next;
         Observation look = world.observe();
         ConfigMap map = RingConfigMap.withRing(look.ringMap().orElseThrow(), RingJson.write(next.table()));
@@ -434,6 +443,10 @@ final class Stage {
         world.ringMap(map);
         for (int p = 0; p < next.partitions(); p++) {
             int partition = p;
+            if (before.holders(p).stream().allMatch(Member::getDiskGone)) {
+                next.replicas(p).forEach(member -> stores.get(member.getStoreId()).holds.add(partition));
+                restartedEmptyAt = next.epoch();
+            }
             assertThat(next.readers(p))
                     .as("who is asked for partition %d has it", p)
                     .allMatch(member -> lost.contains(member.getStoreId())
@@ -577,7 +590,7 @@ final class Stage {
                 store.holds.add(p);
             }
         }
-        store.holds.removeIf(p -> !ring.isHolder(p, store.id));
+        store.holds.removeIf(p -> ring.epoch() >= restartedEmptyAt && !ring.isHolder(p, store.id));
     }
 
     private void report(String pod) {
@@ -595,7 +608,7 @@ final class Stage {
                 told.clusterId = ring.clusterId();
                 told.epoch = ring.epoch();
                 told.hash = ring.hash();
-                told.phase = ring.member(store.id).isPresent() ? Phase.SERVING : Phase.WAITING_FOR_RING;
+                told.phase = ring.member(store.id).isPresent() && !ring.isExcluded(store.id) ? Phase.SERVING : Phase.WAITING_FOR_RING;
                 told.copies = copies(ring, store);
                 told.holds(ring.partitionsOf(store.id).size(), store.holds.size());
             }

@@ -538,7 +538,8 @@ public final class World implements ResourceReader {
                                 .setConsistency("eventual")
                                 .setConflictResolution("LastWriterWins")
                                 .setDurability("Fsync")
-                                .build())))
+                                .build(),
+                        spec.ledByOne())))
                 .ring();
     }
 

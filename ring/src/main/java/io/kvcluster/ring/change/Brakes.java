@@ -5,6 +5,7 @@ import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Nobody is given up while what is left could not carry it, whatever the cause: a bad storage class gives every pod a new store at
@@ -20,26 +21,35 @@ final class Brakes {
      *     have passed these checks themselves, so the loss of two members out of three stays held.
      */
     static Optional<String> obstacle(Draft draft, Reports reports, Member member, boolean diskGone) {
-        Ring ring = draft.ring();
         List<Member> members = draft.members();
+        return minority(members, reports::live, diskGone)
+                .or(() -> otherReplacement(members, member)
+                        .map(other -> "is not given up: " + other.getName()
+                                + ", of another fault domain, is being replaced; one at a time"))
+                .or(() -> tooFewReplicas(draft.ring(), member, reports::sound));
+    }
+
+    static Optional<String> minority(List<Member> members, Predicate<Member> isLive, boolean diskGone) {
         long left = members.stream().filter(each -> !each.getDiskGone()).count();
-        long live = members.stream().filter(reports::live).count();
-        if (2 * live <= (diskGone ? left - 1 : left)) {
-            return Optional.of("is not given up: only " + live + " of " + left + " members are heard");
-        }
-        Optional<Member> other = members.stream()
+        long live = members.stream().filter(isLive).count();
+        return 2 * live <= (diskGone ? left - 1 : left)
+                ? Optional.of("is not given up: only " + live + " of " + left + " members are heard")
+                : Optional.empty();
+    }
+
+    static Optional<Member> otherReplacement(List<Member> members, Member member) {
+        return members.stream()
                 .filter(each -> each.getState() == MemberState.REPLACED && !sameDomain(each, member))
                 .findFirst();
-        if (other.isPresent()) {
-            return Optional.of("is not given up: " + other.get().getName()
-                    + ", of another fault domain, is being replaced; one at a time");
-        }
+    }
+
+    static Optional<String> tooFewReplicas(Ring ring, Member member, Predicate<Member> isSound) {
         for (int p : ring.partitionsOf(member.getStoreId())) {
             if (!ring.isReplica(p, member.getStoreId())) {
                 continue;
             }
             long sound = ring.replicas(p).stream()
-                    .filter(each -> each.getIndex() != member.getIndex() && reports.sound(each))
+                    .filter(each -> each.getIndex() != member.getIndex() && isSound.test(each))
                     .count();
             int needed =
                     Math.min(ring.needs(p).copy(), Math.max(1, ring.replicas(p).size() - 1));

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The ring change with which an administrator accepts the loss of acknowledged writes (ADR 29). It marks the lost members' disks as gone
@@ -38,6 +39,23 @@ public final class ForcedRecovery {
             mayLoseWrites = List.copyOf(mayLoseWrites);
             withoutSurvivor = List.copyOf(withoutSurvivor);
         }
+    }
+
+    /** Whether the loss of these stores holds their ordinary replacement indefinitely, even if every other member is healthy. */
+    public static boolean blocksReplacement(Ring ring, Set<String> lost) {
+        Predicate<Member> survives = member -> !member.getDiskGone() && !lost.contains(member.getStoreId());
+        return ring.members().stream()
+                .filter(member -> !member.getDiskGone() && lost.contains(member.getStoreId()))
+                .anyMatch(member -> Brakes.minority(ring.members(), survives, true).isPresent()
+                        || Brakes.tooFewReplicas(ring, member, survives).isPresent()
+                        || blocksOtherReplacement(ring, member));
+    }
+
+    /** The member waits for another replacement, which in turn waits for the member to receive its partitions. */
+    private static boolean blocksOtherReplacement(Ring ring, Member member) {
+        boolean receives = member.getState() == MemberState.JOINING
+                || ring.moving().stream().anyMatch(p -> ring.joins(p, member.getStoreId()));
+        return receives && Brakes.otherReplacement(ring.members(), member).isPresent();
     }
 
     /**

@@ -1,0 +1,110 @@
+package io.kvcluster.operator.moves;
+
+import io.kvcluster.operator.nodeadmin.NodeReport;
+import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
+import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.ForcedRecovery;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Classifies the members of a ring for a forced recovery. Members whose disks the ring already marks as gone are in no list.
+ *
+ * @param survivors serve with their own stores
+ * @param storeLost their pods run with other stores
+ * @param unreachable silent for {@link #SILENCE} towards the operator, the kubelet and all serving members; their volumes may be intact
+ * @param undecided the rest: starting, briefly down, or cut off from the operator only
+ */
+record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unreachable, List<Member> undecided) {
+    /** Longer than a usual restart of a pod. */
+    static final Duration SILENCE = Duration.ofSeconds(30);
+
+    static Losses of(Observation world, Ring ring) {
+        List<Member> survivors = new ArrayList<>();
+        List<Member> storeLost = new ArrayList<>();
+        List<Member> unreachable = new ArrayList<>();
+        List<Member> undecided = new ArrayList<>();
+        for (Member member : ring.members()) {
+            if (member.getDiskGone()) {
+                continue;
+            }
+            if (world.report(member).filter(NodeReport::takesRings).isPresent()) {
+                survivors.add(member);
+            } else if (world.hasLostStore(member)) {
+                storeLost.add(member);
+            } else if (DownMembers.isUnreachableFor(world, ring, member, SILENCE)) {
+                unreachable.add(member);
+            } else {
+                undecided.add(member);
+            }
+        }
+        return new Losses(survivors, storeLost, unreachable, undecided);
+    }
+
+    List<Member> lost() {
+        return Stream.concat(storeLost.stream(), unreachable.stream()).toList();
+    }
+
+    Set<String> lostStores() {
+        return lost().stream().map(Member::getStoreId).collect(Collectors.toSet());
+    }
+
+    /**
+     * Whether only a forced recovery restores service. If no member survives, every store must be known to be lost: silence everywhere
+     * is more likely an outage of the network or of Kubernetes, and a recovery would discard all data.
+     */
+    boolean needRecovery(Observation world, Ring ring) {
+        if (survivors.isEmpty() && !unreachable.isEmpty()) {
+            return false;
+        }
+        return ForcedRecovery.blocksReplacement(ring, lostStores())
+                || lost().stream().anyMatch(member -> ReplacedStores.mayHoldOnlyCopy(world, ring, member))
+                || hasGroupThatCannotElect(world);
+    }
+
+    private boolean hasGroupThatCannotElect(Observation world) {
+        Set<Integer> leaderless = new HashSet<>();
+        Set<Integer> incomplete = new HashSet<>();
+        health(world).values().forEach(health -> {
+            leaderless.addAll(health.leaderless());
+            incomplete.addAll(health.incomplete());
+        });
+        return leaderless.stream().anyMatch(incomplete::contains);
+    }
+
+    ForcedRecovery.Preview preview(Observation world, Ring ring) {
+        Map<String, Set<Integer>> damaged = new TreeMap<>();
+        health(world).forEach((store, health) -> {
+            Set<Integer> partitions = new HashSet<>(health.incomplete());
+            partitions.addAll(health.suspect());
+            damaged.put(store, partitions);
+        });
+        return ForcedRecovery.preview(ring, lostStores(), damaged);
+    }
+
+    /** Survivors whose release would reject a ring with a recovery record. */
+    List<Member> outdated(Observation world) {
+        return survivors.stream()
+                .filter(member -> world.report(member)
+                        .filter(report -> report.ringEpoch() > 0 && report.health().isEmpty())
+                        .isPresent())
+                .toList();
+    }
+
+    private Map<String, PartitionHealth> health(Observation world) {
+        Map<String, PartitionHealth> health = new TreeMap<>();
+        for (Member member : survivors) {
+            world.report(member).flatMap(NodeReport::health).ifPresent(told -> health.put(member.getStoreId(), told));
+        }
+        return health;
+    }
+}

@@ -1,0 +1,178 @@
+package io.kvcluster.operator.moves;
+
+import io.kvcluster.operator.observation.Check;
+import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.operator.observation.Wait;
+import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.RingCheck;
+import io.kvcluster.ring.change.ForcedRecovery;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Offers a forced recovery in the status when one is needed, and evaluates the annotation that confirms it (ADR 29).
+ *
+ * <p>A confirmation that does not match the cluster's state is overwritten with the reason. Left as it is, it could match after a later
+ * failure and start a recovery that no person has seen.
+ */
+public final class RecoveryRequest {
+    private static final String REFUSED = "refused: ";
+    private static final int SHOWN_CHARACTERS = 80;
+
+    /** The operator's next action. */
+    public sealed interface Decision {}
+
+    /** There is no new confirmation, or it is waiting. */
+    public record None() implements Decision {}
+
+    /** @param summary the survivors, the excluded members and the affected partitions */
+    public record Apply(Ring next, String summary) implements Decision {}
+
+    /** @param annotation the value that replaces the confirmation */
+    public record Refuse(String annotation) implements Decision {}
+
+    private final Observation world;
+    private final Ring ring;
+    private final Losses losses;
+    private final List<Wait> waits;
+
+    private RecoveryRequest(Observation world, Ring ring, List<Wait> waits) {
+        this.world = world;
+        this.ring = ring;
+        this.losses = Losses.of(world, ring);
+        this.waits = waits;
+    }
+
+    public static Decision decide(Observation world, Ring ring, List<Wait> waits) {
+        RecoveryRequest request = new RecoveryRequest(world, ring, waits);
+        Map<String, String> annotations = world.cluster().getMetadata().getAnnotations();
+        String value = annotations == null ? null : annotations.get(Labels.FORCE_RECOVERY);
+        Decision decision = value == null ? new None() : request.evaluate(value);
+        if (!(decision instanceof Apply)) {
+            request.offer();
+        }
+        return decision;
+    }
+
+    /** The end of a remedy, for waits that a permanent loss makes endless. */
+    public static String hint(Observation world) {
+        return "if a majority of the members or of a partition's replicas is permanently lost: " + command(world);
+    }
+
+    private static String command(Observation world) {
+        return "kubectl kv recover " + world.key().name() + " -n " + world.key().namespace();
+    }
+
+    private void offer() {
+        if (!losses.undecided().isEmpty() || !losses.needRecovery(world, ring)) {
+            return;
+        }
+        String annotation = Labels.FORCE_RECOVERY + "="
+                + Confirmation.of(ring.epoch(), losses.lost()).text();
+        waits.add(new Wait(
+                Check.RECOVERY_AVAILABLE,
+                annotation,
+                summary(),
+                "restore the missing members if you can. To accept the loss instead, run " + command(world)
+                        + ", or: kubectl annotate --overwrite kvc " + world.key().name() + " -n "
+                        + world.key().namespace() + " " + annotation));
+    }
+
+    private String summary() {
+        return RecoveryText.of(losses, losses.preview(world, ring));
+    }
+
+    private Decision evaluate(String value) {
+        if (value.startsWith(REFUSED)) {
+            warn(
+                    Check.RECOVERY_REFUSED,
+                    value.substring(REFUSED.length()),
+                    "run " + command(world) + " for the current state, or remove the annotation: " + removal());
+            return new None();
+        }
+        Optional<Confirmation> parsed = Confirmation.parse(value);
+        if (parsed.isEmpty()) {
+            return refuse(value, "it must be the ring epoch, optionally followed by a colon and the lost members");
+        }
+        Confirmation confirmation = parsed.get();
+        if (confirmation.epoch() > 0 && confirmation.epoch() + 1 == ring.recoveryEpoch()) {
+            return new None(); // applied
+        }
+        if (confirmation.epoch() != ring.epoch()) {
+            return refuse(value, "the current ring epoch is " + ring.epoch());
+        }
+        return mismatch(confirmation).map(why -> refuse(value, why)).orElseGet(() -> applyWhenPossible(value));
+    }
+
+    /** An epoch alone excludes only members whose pods run with other stores. Unreachable members must be named. */
+    private Optional<String> mismatch(Confirmation confirmation) {
+        if (!losses.undecided().isEmpty()) {
+            return Optional.empty();
+        }
+        if (!losses.needRecovery(world, ring)) {
+            return Optional.of("the cluster needs no forced recovery, or none of its members is reachable");
+        }
+        if (confirmation.members().isEmpty()) {
+            return losses.unreachable().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("it does not name the unreachable members, whose volumes may be intact: "
+                            + RecoveryText.names(losses.unreachable()));
+        }
+        return confirmation.equals(Confirmation.of(ring.epoch(), losses.lost()))
+                ? Optional.empty()
+                : Optional.of("the lost members are: " + RecoveryText.names(losses.lost()));
+    }
+
+    private Decision applyWhenPossible(String value) {
+        if (!losses.undecided().isEmpty()) {
+            return whileUndecided(value);
+        }
+        List<Member> outdated = losses.outdated(world);
+        if (!outdated.isEmpty()) {
+            warn(
+                    Check.RECOVERY_HELD,
+                    "these surviving members run a release without forced recovery: " + RecoveryText.names(outdated),
+                    "set spec.image to a current release and delete those pods, but not their PersistentVolumeClaims");
+            return new None();
+        }
+        return switch (ForcedRecovery.apply(ring, losses.lostStores())) {
+            case RingCheck.Valid(Ring next) -> new Apply(next, summary());
+            case RingCheck.Invalid invalid -> refuse(value, "the resulting ring is invalid: " + invalid.message());
+        };
+    }
+
+    /** An operator that has just started needs a moment to hear the members. Any other doubt ends the confirmation. */
+    private Decision whileUndecided(String value) {
+        String names = RecoveryText.names(losses.undecided());
+        boolean connecting = losses.undecided().stream()
+                .allMatch(member -> world.pod(member.getName()).filter(PodView::isUndecided).isPresent());
+        if (DownMembers.hasListened(world) && !connecting) {
+            return refuse(
+                    value,
+                    "these members are neither serving nor unreachable for " + Losses.SILENCE.toSeconds() + "s: " + names);
+        }
+        warn(
+                Check.RECOVERY_HELD,
+                "the operator has just started to watch these members and has not heard from them: " + names,
+                "wait for spec.healing.downAfter, or cancel the recovery: " + removal());
+        return new None();
+    }
+
+    private static Decision refuse(String value, String why) {
+        String shown = value.length() <= SHOWN_CHARACTERS ? value : value.substring(0, SHOWN_CHARACTERS) + "...";
+        return new Refuse(REFUSED + "the confirmation '" + shown + "' was not applied because " + why);
+    }
+
+    private void warn(Check check, String why, String remedy) {
+        waits.add(new Wait(check, Labels.FORCE_RECOVERY, why, remedy));
+    }
+
+    private String removal() {
+        return "kubectl annotate kvc " + world.key().name() + " -n " + world.key().namespace() + " "
+                + Labels.FORCE_RECOVERY + "-";
+    }
+}

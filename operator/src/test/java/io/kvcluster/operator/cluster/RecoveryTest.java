@@ -1,0 +1,292 @@
+package io.kvcluster.operator.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.kvcluster.crd.Blocker;
+import io.kvcluster.operator.nodeadmin.NodeReport.Led;
+import io.kvcluster.operator.nodeadmin.NodeReport.Load;
+import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
+import io.kvcluster.operator.observation.ReportBuilder;
+import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.resources.Names;
+import io.kvcluster.proto.ring.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The forced recovery, from the offer in the status to the rebuilt cluster. */
+class RecoveryTest {
+    private static final String THREE = "{replicas: 3, partitions: 16}";
+    private static final String WRITE_ONE =
+            "{replicas: 2, replicationFactor: 2, partitions: 16, mode: SingleLeader, quorums: {read: 1, write: 1}}";
+
+    @Test
+    void twoLostVolumesAreRebuiltOnlyAfterAConfirmation() {
+        for (String confirmation : List.of("1", "1:demo-2,demo-1")) {
+            Stage stage = current(THREE).losesClaim("demo-1").losesClaim("demo-2");
+            stage.run().world.later(World.NOW.plusSeconds(86_400));
+            assertThat(stage.run().ring().epoch()).isEqualTo(1);
+            assertThat(blocker(stage, "MemberHeld").remedy()).contains("kubectl kv recover demo -n ns");
+            Blocker offer = blocker(stage, "RecoveryAvailable");
+            assertThat(offer.object()).isEqualTo("kvcluster.io/force-recovery=1:demo-1,demo-2");
+            assertThat(offer.message())
+                    .contains("Surviving members: demo-0.", "may lose acknowledged writes: 16 (0-15).", "empty: none");
+
+            confirm(stage, confirmation);
+
+            assertRebuilt(stage, 2);
+            assertThat(stage.done).anyMatch(step -> step.startsWith("forces a recovery with the ring of epoch 2"));
+            assertThat(stage.world.observe().ringMap().orElseThrow().getMetadata().getAnnotations())
+                    .as("a recovery does not use up the hourly limit")
+                    .doesNotContainKey(Labels.GIVEN_UP);
+        }
+    }
+
+    @Test
+    void anOperatorThatDiesAtAnyPointFinishesTheRebuild() {
+        for (int writes = 0; ; writes++) {
+            Stage stage = current(THREE).losesClaim("demo-1").losesData("demo-2").run();
+            try {
+                confirm(stage.diesAfter(writes), "1");
+                assertThat(writes).isGreaterThan(8);
+                return;
+            } catch (Stage.Died _) {
+                assertRebuilt(stage.operatorRestarts().run(), 2);
+            }
+        }
+    }
+
+    @Test
+    void theRingIsRestoredFromTheOnlySurvivorIfTheConfigMapIsLostToo() {
+        Stage stage = current(THREE).losesClaim("demo-1").losesClaim("demo-2");
+        stage.ringLost(lost -> lost.world.withoutRingMap()).run();
+
+        assertRebuilt(confirm(stage, "1"), 2);
+    }
+
+    @Test
+    void withoutAnySurvivorTheClusterRestartsEmpty() {
+        Stage stage = current(THREE);
+        stage.pods().forEach(stage::losesClaim);
+        assertThat(blocker(stage.run(), "RecoveryAvailable").message())
+                .contains("Surviving members: none.", "restart empty: 16 (0-15)");
+
+        assertRebuilt(confirm(stage, "1"), 3);
+    }
+
+    @Test
+    void silenceEverywhereIsNoReasonToDiscardAllData() {
+        Stage stage = current(THREE);
+        unreachable(stage, 3_600, "demo-0", "demo-1", "demo-2");
+
+        assertThat(stage.waits()).noneMatch(wait -> wait.startsWith("RecoveryAvailable"));
+        assertRefused(confirm(stage, "1:demo-0,demo-1,demo-2"), "none of its members is reachable");
+    }
+
+    @Test
+    void unreachableMembersMustBeNamedAndCannotRejoin() {
+        Stage stage = current(THREE);
+        unreachable(stage, 30, "demo-1", "demo-2");
+        assertThat(blocker(stage, "RecoveryAvailable").message()).contains("is unreachable; its volume may be intact");
+        assertRefused(confirm(stage, "1"), "does not name the unreachable members");
+        assertRefused(confirm(stage, "1:demo-1"), "the lost members are: demo-1, demo-2");
+
+        confirm(stage, "1:demo-1,demo-2").heard("demo-1", "demo-2").run();
+
+        assertThat(stage.ring().epoch()).isEqualTo(2);
+        assertThat(stage.world.observe().pod("demo-1").orElseThrow().ringEpoch()).isEqualTo(2);
+        assertThat(blocker(stage, "ExcludedStore").remedy()).contains("kubectl delete pvc data-demo-1 -n ns");
+        assertRebuilt(stage.losesClaim("demo-1").losesClaim("demo-2").run(), 2);
+    }
+
+    @Test
+    void aMemberThatIsRestartingOrOnlyCutOffFromTheOperatorIsNeverExcluded() {
+        Stage restarting = current(THREE).losesClaim("demo-1");
+        unreachable(restarting, 29, "demo-2");
+        Stage ready = current(THREE).losesClaim("demo-1").silent("demo-2").run();
+        ready.world.later(World.NOW.plusSeconds(60));
+        Stage heardByPeers = current(THREE).losesClaim("demo-1").cutOff("demo-2");
+        unreachable(heardByPeers, 60, "demo-2");
+
+        for (Stage stage : List.of(restarting, ready, heardByPeers)) {
+            assertThat(stage.run().waits()).noneMatch(wait -> wait.startsWith("RecoveryAvailable"));
+            assertRefused(confirm(stage, "1:demo-1,demo-2"), "neither serving nor unreachable for 30s: demo-2");
+        }
+    }
+
+    @Test
+    void anOperatorThatHasJustStartedListensFirst() {
+        Stage stage = current(THREE);
+        unreachable(stage, 60, "demo-1", "demo-2");
+        stage.world.nodes().watchedSince(World.NOW.plusSeconds(59));
+
+        assertThat(blocker(confirm(stage, "1:demo-1,demo-2"), "RecoveryHeld").message())
+                .contains("has just started");
+        stage.heard("demo-2").world.later(World.NOW.plusSeconds(70));
+        assertRefused(stage.run(), "needs no forced recovery");
+    }
+
+    @Test
+    void aRefusedConfirmationDoesNotApplyToALaterLoss() {
+        Map<String, String> reasons = Map.of(
+                "1", "needs no forced recovery",
+                "7", "the current ring epoch is 1",
+                "yes", "it must be the ring epoch",
+                "", "it must be the ring epoch",
+                "1:demo-1,", "it must be the ring epoch");
+        reasons.forEach((value, reason) -> {
+            Stage stage = confirm(current(THREE), value);
+            assertRefused(stage, reason);
+            assertRefused(stage.losesClaim("demo-1").losesClaim("demo-2").run(), reason);
+        });
+    }
+
+    @Test
+    void survivorsOfAnEarlierReleaseHoldTheRecovery() {
+        Stage stage = Stage.settled(THREE).losesClaim("demo-1").losesClaim("demo-2");
+
+        assertThat(blocker(confirm(stage, "1"), "RecoveryHeld").remedy()).contains("spec.image");
+        assertThat(stage.ring().epoch()).isEqualTo(1);
+        assertRebuilt(stage.lying(reporting((_, _) -> {})).run(), 2);
+    }
+
+    @Test
+    void aGroupThatLostEntriesIsRecoveredWithoutExcludingAMember() {
+        Stage stage = Stage.settled(THREE).lying(reporting((pod, told) -> {
+            Set<Integer> stuck = told.epoch == 1 ? Set.of(3, 4, 9) : Set.of();
+            told.health = Optional.of(
+                    new PartitionHealth(stuck, pod.equals("demo-0") ? Set.of() : stuck, Set.of(), Set.of(), true));
+        }));
+        assertThat(blocker(stage.run(), "RecoveryAvailable").message())
+                .contains("exclude permanently: none.", "writes: 3 (3-4, 9).");
+
+        assertRebuilt(confirm(stage, "1"), 0);
+    }
+
+    @Test
+    void withWriteOneALostFollowerIsReplacedAutomatically() {
+        Stage stage = Stage.settled(WRITE_ONE).lying(reporting((pod, told) -> {
+            if (pod.equals("demo-0")) {
+                told.load = new Load(0, 1L << 40, 1L << 40, 0, 0, 0, leadsAll());
+            }
+        }));
+
+        stage.losesClaim("demo-1").run();
+
+        assertThat(stage.waits()).isEmpty();
+        assertThat(stage.ring().member(stage.storeOf("demo-1"))).isPresent();
+    }
+
+    @Test
+    void withWriteOneALostLeaderIsReplacedOnlyByAPerson() {
+        for (boolean recover : new boolean[] {true, false}) {
+            Stage stage = current(WRITE_ONE);
+            String store = stage.storeOf("demo-0");
+            assertThat(stage.losesClaim("demo-0").run().ring().epoch()).isEqualTo(1);
+            assertThat(blocker(stage, "OnlyCopyLost").remedy()).contains("kubectl kv recover", "replace-store=" + store);
+
+            stage.world.annotate(recover ? Labels.FORCE_RECOVERY : Labels.REPLACE_STORE, recover ? "1" : store);
+
+            assertThat(stage.run().waits()).isEmpty();
+            assertThat(stage.ring().member(stage.storeOf("demo-0"))).isPresent();
+        }
+    }
+
+    @Test
+    void theWriteQuorumIsLoweredWhileAFollowersPodIsDeleted() {
+        String spec = "{replicas: 3, partitions: 16, mode: SingleLeader, quorums: {read: 1, write: %d}}";
+        Stage stage = down(current(spec.formatted(3)), "demo-2");
+
+        assertThat(stage.want(spec.formatted(2)).run().ring().write(0)).isEqualTo(2);
+    }
+
+    @Test
+    void aLeaderlessClusterTrustsASilentPodOnlyIfItsImageIsKnownToFollowMoves() {
+        String spec = "{replicas: 3, partitions: 16, quorums: {read: %d, write: %d}}";
+        Stage stage = down(current(spec.formatted(2, 3)), "demo-2");
+        image(stage, "demo-0", "node:2");
+        image(stage, "demo-2", "node:1");
+        assertThat(stage.want(spec.formatted(2, 2)).run().waits()).contains("MovesNotFollowed Pod/demo-2");
+
+        image(stage, "demo-2", "node:2");
+
+        assertThat(stage.run().ring().write(0)).isEqualTo(2);
+    }
+
+    private static void image(Stage stage, String pod, String image) {
+        stage.world.pod(pod, old -> new PodBuilder(old)
+                .withNewSpec()
+                .addNewContainer()
+                .withName(Names.CONTAINER)
+                .withImage(image)
+                .endContainer()
+                .endSpec()
+                .build());
+    }
+
+    /** The pod was recreated and cannot start, so the operator has no report from its store. */
+    private static Stage down(Stage stage, String down) {
+        return stage.silent(down).lying(reporting((pod, told) -> told.storeId = pod.equals(down) ? "" : told.storeId));
+    }
+
+    private static Map<Integer, Led> leadsAll() {
+        return IntStream.range(0, 16).boxed().collect(Collectors.toMap(p -> p, _ -> new Led(1, 1, 0)));
+    }
+
+    /** A cluster whose nodes run a release with forced recovery. */
+    private static Stage current(String spec) {
+        return Stage.settled(spec).lying(reporting((_, _) -> {}));
+    }
+
+    private static BiConsumer<String, ReportBuilder> reporting(BiConsumer<String, ReportBuilder> more) {
+        return (pod, told) -> {
+            if (told.epoch > 0) {
+                told.health = Optional.of(new PartitionHealth(Set.of(), Set.of(), Set.of(), Set.of(), false));
+            }
+            more.accept(pod, told);
+        };
+    }
+
+    private static void unreachable(Stage stage, int seconds, String... pods) {
+        stage.silent(pods);
+        List.of(pods).forEach(stage.world::notReady);
+        stage.run().world.later(World.NOW.plusSeconds(seconds));
+        stage.run();
+    }
+
+    private static Stage confirm(Stage stage, String value) {
+        stage.world.annotate(Labels.FORCE_RECOVERY, value);
+        return stage.run();
+    }
+
+    private static Blocker blocker(Stage stage, String check) {
+        assertThat(stage.status().blockedBy()).extracting(Blocker::check).contains(check);
+        return stage.status().blockedBy().stream()
+                .filter(blocker -> blocker.check().equals(check))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void assertRefused(Stage stage, String reason) {
+        assertThat(blocker(stage, "RecoveryRefused").message()).contains(reason);
+        assertThat(stage.ring().recoveryEpoch()).isZero();
+    }
+
+    private static void assertRebuilt(Stage stage, int excluded) {
+        assertThat(stage.waits()).isEmpty();
+        assertThat(stage.ring().recoveryEpoch()).isEqualTo(2);
+        assertThat(stage.ring().table().getRecovery().getExcludedStoresList()).hasSize(excluded);
+        assertThat(stage.ring().moving()).isEmpty();
+        assertThat(stage.ring().members())
+                .extracting(Member::getStoreId)
+                .containsExactlyInAnyOrderElementsOf(
+                        stage.pods().stream().map(stage::storeOf).toList());
+    }
+}
