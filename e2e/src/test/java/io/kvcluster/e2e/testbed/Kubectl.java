@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.testbed;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -55,13 +56,29 @@ public final class Kubectl {
         return ended;
     }
 
+    /** Runs the plugin {@code kubectl kv}, whatever its exit code. */
+    public Failed kv(String... arguments) {
+        List<String> command = new ArrayList<>(List.of("timeout", Long.toString(LIMIT_SECONDS), program, "kv"));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--kubeconfig", kubeconfig.toString(), "--namespace", namespace));
+        ProcessBuilder plugin = new ProcessBuilder(command);
+        String folders = Path.of("../bin").toAbsolutePath() + File.pathSeparator
+                + Path.of(program).toAbsolutePath().resolveSibling("");
+        plugin.environment().merge("PATH", folders, (path, first) -> first + File.pathSeparator + path);
+        return end("", plugin);
+    }
+
     private Failed end(String input, String... arguments) {
         List<String> command =
                 new ArrayList<>(List.of(program, "--kubeconfig", kubeconfig.toString(), "--namespace", namespace));
         command.addAll(List.of(arguments));
+        return end(input, new ProcessBuilder(command));
+    }
+
+    private Failed end(String input, ProcessBuilder builder) {
+        List<String> command = builder.command();
         try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process = builder.redirectErrorStream(true).start();
             process.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
