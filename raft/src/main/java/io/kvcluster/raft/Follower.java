@@ -43,7 +43,13 @@ final class Follower implements Role {
     @Override
     public Role tick() {
         quiet++;
-        return quiet >= patience && group.mayStand() ? Candidate.asks(group) : this;
+        if (quiet < patience) {
+            return this;
+        }
+        if (group.mayStand()) {
+            return Candidate.asks(group);
+        }
+        return leader == null ? this : new Follower(group, null); // so that the host reports the group as leaderless
     }
 
     @Override

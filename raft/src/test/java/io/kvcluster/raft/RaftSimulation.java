@@ -55,6 +55,10 @@ final class RaftSimulation {
     private boolean carried;
 
     private boolean recordsWereLost;
+    /** Any replica may lose data at any time, whatever the quorums are. */
+    private boolean unlimitedLoss;
+
+    private boolean recovered;
 
     private final Map<Term, String> leaders = new HashMap<>();
     private final Map<Place, Long> entries = new HashMap<>();
@@ -63,7 +67,8 @@ final class RaftSimulation {
     private @Nullable String violation;
 
     /** How it went. @param committed entries */
-    record Result(Optional<String> violation, int committed, int reads, int terms, List<String> trace) {}
+    record Result(
+            Optional<String> violation, int committed, int reads, int terms, boolean recovered, List<String> trace) {}
 
     private int reads;
     private final long seed;
@@ -91,13 +96,24 @@ final class RaftSimulation {
     }
 
     static Result run(long seed, Set<Rule> broken, boolean traced) {
-        RaftSimulation simulation = new RaftSimulation(seed, broken, traced);
+        return result(new RaftSimulation(seed, broken, traced));
+    }
+
+    /** No acknowledged entry may be lost before a forced recovery, and the group has to work after one. */
+    static Result runWithUnlimitedLoss(long seed, boolean traced) {
+        RaftSimulation simulation = new RaftSimulation(seed, Set.of(), traced);
+        simulation.unlimitedLoss = true;
+        return result(simulation);
+    }
+
+    private static Result result(RaftSimulation simulation) {
         simulation.run();
         return new Result(
                 Optional.ofNullable(simulation.violation),
                 simulation.committed.size(),
                 simulation.reads,
                 simulation.leaders.size(),
+                simulation.recovered,
                 simulation.trace);
     }
 
@@ -112,9 +128,37 @@ final class RaftSimulation {
         replicas.values().forEach(SimReplica::boot);
         replicas.values().forEach(replica -> replica.adopt(members));
         runFor(10 * ELECTION_MILLIS + 6_000); // what was held back for long comes within this
+        if (violation == null && unlimitedLoss && isBlockedByLoss()) {
+            forceRecovery();
+        }
         if (violation == null) {
             works();
         }
+    }
+
+    private boolean isBlockedByLoss() {
+        Predicate<String> complete = name -> replicas.get(name).disk.replica.whole();
+        return replicas.values().stream().allMatch(replica -> replica.raft == null || replica.raft.leader() == null)
+                && !members.sets().stream().allMatch(set -> set.meetsEachCommit(complete));
+    }
+
+    /** Only what a replica still holds is expected afterwards. */
+    private void forceRecovery() {
+        recovered = true;
+        committed
+                .entrySet()
+                .removeIf(each -> members.voters().stream()
+                        .noneMatch(voter -> replicas.get(voter)
+                                .disk
+                                .holds(each.getKey(), each.getValue().entry().term())));
+        members = new Members(members.epoch() + 1, members.sets(), members.learners(), members.epoch() + 1);
+        for (String learner :
+                members.learners()) { // as the host does: it may have committed entries that no voter has any more
+            replicas.get(learner).crash();
+            replicas.get(learner).disk = new SimDisk();
+        }
+        replicas.values().forEach(replica -> replica.adopt(members));
+        runFor(10 * ELECTION_MILLIS);
     }
 
     private void works() {
@@ -200,7 +244,9 @@ final class RaftSimulation {
         switch (random.nextInt(15)) {
             case 0, 1, 2 -> {
                 replica.crash();
-                if (random.nextInt(6) == 0 && mayLoseRecords(replica)) {
+                if (unlimitedLoss) {
+                    maybeLoseData(replica);
+                } else if (random.nextInt(6) == 0 && mayLoseRecords(replica)) {
                     recordsWereLost = true;
                     replica.disk.loseRecords(replica.members.epoch());
                 }
@@ -225,6 +271,19 @@ final class RaftSimulation {
                 replica.happens(new Event.Dropped(
                         replica.applied() - random.nextInt(5), Event.Lacking.values()[random.nextInt(3)]));
             default -> changeMembers();
+        }
+    }
+
+    private void maybeLoseData(SimReplica replica) {
+        if (!replica.isMember() || random.nextInt(3) > 0) {
+            return;
+        }
+        recordsWereLost = true;
+        SimDisk disk = replica.disk;
+        if (disk.log.isEmpty() || random.nextBoolean()) {
+            disk.loseRecords(replica.members.epoch());
+        } else {
+            disk.loseEntriesFrom(disk.log.firstKey() + random.nextInt(disk.log.size()), replica.members.epoch());
         }
     }
 
@@ -374,6 +433,9 @@ final class RaftSimulation {
         if (kept == null) {
             violated(replica.name + " is to apply entry " + index + ", and has none");
             return;
+        }
+        if (unlimitedLoss && !committed.containsKey(index) && !replica.leads()) {
+            return; // not acknowledged yet: it may be lost together with the only follower that has it
         }
         SimDisk.Kept other = committed.putIfAbsent(index, kept);
         if (other == null) {

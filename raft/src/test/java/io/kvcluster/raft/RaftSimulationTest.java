@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,18 +60,35 @@ class RaftSimulationTest {
     }
 
     @Test
+    void dataLossOnAnyReplicasLosesNoAcknowledgedEntryBeforeAForcedRecovery() {
+        List<RaftSimulation.Result> results = LongStream.rangeClosed(1, 300)
+                .parallel()
+                .mapToObj(seed -> RaftSimulation.runWithUnlimitedLoss(seed, false))
+                .toList();
+
+        assertThat(results.stream().flatMap(result -> result.violation().stream()))
+                .isEmpty();
+        assertThat(results.stream().filter(RaftSimulation.Result::recovered).count())
+                .as("runs that needed a forced recovery")
+                .isBetween(30L, 270L);
+    }
+
+    @Test
     void theSameSeedGivesTheSameTrace() {
         assertThat(RaftSimulation.run(5, Set.of(), true).trace())
                 .isEqualTo(RaftSimulation.run(5, Set.of(), true).trace())
                 .hasSizeGreaterThan(1_000);
     }
 
-    /** FIRST SEEDS [RULE]: what fails, with a rule taken away or without. SEED alone prints its trace. */
+    /** FIRST SEEDS [RULE | LOSS]: the seeds that fail, optionally without a rule or with unlimited data loss. SEEDS 0 prints the trace of FIRST. */
     public static void main(String... args) {
         long first = Long.parseLong(args[0]);
-        Set<Rule> broken = args.length > 2 ? EnumSet.of(Rule.valueOf(args[2])) : Set.of();
-        if (args.length == 1) {
-            RaftSimulation.Result result = RaftSimulation.run(first, broken, true);
+        boolean loss = args.length > 2 && args[2].equals("LOSS");
+        Set<Rule> broken = args.length > 2 && !loss ? EnumSet.of(Rule.valueOf(args[2])) : Set.of();
+        BiFunction<Long, Boolean, RaftSimulation.Result> run = (seed, traced) ->
+                loss ? RaftSimulation.runWithUnlimitedLoss(seed, traced) : RaftSimulation.run(seed, broken, traced);
+        if (args.length == 1 || args[1].equals("0")) {
+            RaftSimulation.Result result = run.apply(first, true);
             result.trace().forEach(System.out::println);
             System.out.println(result.violation().orElse("good"));
             return;
@@ -78,7 +96,7 @@ class RaftSimulationTest {
         long seeds = Long.parseLong(args[1]);
         long failed = LongStream.range(first, first + seeds)
                 .parallel()
-                .filter(seed -> RaftSimulation.run(seed, broken, false)
+                .filter(seed -> run.apply(seed, false)
                         .violation()
                         .map(what -> {
                             System.out.println(seed + ": " + what);

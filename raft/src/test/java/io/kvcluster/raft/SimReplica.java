@@ -45,6 +45,10 @@ final class SimReplica {
         this.members = members;
     }
 
+    boolean leads() {
+        return raft != null && name.equals(raft.leader());
+    }
+
     boolean isMember() {
         return members.isMember(name);
     }
