@@ -251,6 +251,11 @@ final class Group implements ReadQuestion.Reader {
         run(() -> step(new Event.LinkLost(peer)));
     }
 
+    /** A learner has no vote in a forced recovery, so it may hold committed entries that the new leader lacks. It has to start again. */
+    boolean isLearnerBefore(long recoveryEpoch) {
+        return members.recoveryEpoch() < recoveryEpoch && members.learners().contains(ties.storeId());
+    }
+
     void changed(Members next) {
         if (!next.equals(members)) {
             members = next;

@@ -319,8 +319,9 @@ final class LoopGroups {
         if (hosted == null) {
             return;
         }
-        if (takesPart(ring, partition)) {
-            hosted.group().changed(GroupMembers.of(ring, partition));
+        Members members = GroupMembers.of(ring, partition);
+        if (takesPart(ring, partition) && !hosted.group().isLearnerBefore(members.recoveryEpoch())) {
+            hosted.group().changed(members);
         } else {
             close(partition, hosted);
             ties.log().forget(partition);

@@ -88,7 +88,8 @@ final class Ownership {
             return false;
         }
         Dot written = before.siblings().getFirst().dot();
-        return written.actor().storeId() == storeId && written.hlc() > after.greatestHlc();
+        return written.actor().storeId() == storeId
+                && after.greatest().filter(owned -> owned.hlc() < written.hlc()).isPresent();
     }
 
     static KeyRecord withoutFence(KeyRecord record) {

@@ -11,13 +11,9 @@ import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.command.RequestContexts;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * A committed entry stays in memory until the disk takes its record. A replica whose disk is full takes few entries more, and another one
- * leads: else it would fill its memory too, and its keys would take no writes while two of three disks have room.
- */
+/** One replica of a Raft group has a full disk. Another replica leads, so that the keys take writes while two of three disks have space. */
 class FullDiskSimTest {
     private static final int PARTITION = 3;
     private static final int WRITES = 60;
@@ -63,13 +59,17 @@ class FullDiskSimTest {
         String value = "large".repeat(SimCluster.SEGMENT_BYTES / 8);
         script.othersThan(leads).forEach(other -> fillUp(script, other, value));
         Outcome[] written = new Outcome[1];
-        leads.submit(put(leads, key, value, ConsistencyLevel.QUORUM, null), outcome -> written[0] = outcome);
+        leads.submit(put(leads, key, value, ConsistencyLevel.QUORUM), outcome -> written[0] = outcome);
         script.awaitHeld(leads, key, true);
         fillUp(script, leads, value);
         script.othersThan(leads).forEach(other -> other.fill(false));
         Outcome[] compared = new Outcome[1];
         leads.submit(
-                put(leads, key, "over nothing", ConsistencyLevel.STRONG, new Condition.IfVersion(0)),
+                new Command.Delete(
+                        key,
+                        new byte[0],
+                        RequestContexts.of(ConsistencyLevel.STRONG, leads.clock.nanos() + 2_000_000_000L)
+                                .under(new Condition.IfVersion(0))),
                 outcome -> compared[0] = outcome);
         script.await("both answers", () -> written[0] != null && compared[0] != null);
 
@@ -90,13 +90,12 @@ class FullDiskSimTest {
         }
     }
 
-    private static Command put(
-            SimMachine at, Key key, String value, ConsistencyLevel level, @Nullable Condition condition) {
+    private static Command put(SimMachine at, Key key, String value, ConsistencyLevel level) {
         return new Command.Put(
                 key,
                 value.getBytes(StandardCharsets.UTF_8),
                 new byte[0],
                 0,
-                RequestContexts.of(level, at.clock.nanos() + 2_000_000_000L).under(condition));
+                RequestContexts.of(level, at.clock.nanos() + 2_000_000_000L));
     }
 }

@@ -96,6 +96,11 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
     }
 
     @Override
+    public void discardedByOwner() {
+        machine.discardedWrites++;
+    }
+
+    @Override
     public void manySiblings(int siblings) {
         cluster.reached(Mark.MANY_SIBLINGS);
     }

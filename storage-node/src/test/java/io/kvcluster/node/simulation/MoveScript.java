@@ -55,7 +55,13 @@ final class MoveScript {
     }
 
     MoveScript(
-            int machines, int replicas, int reads, int writes, SimPlan.Upkeep upkeep, MoveFault fault, NodeSetup setup) {
+            int machines,
+            int replicas,
+            int reads,
+            int writes,
+            SimPlan.Upkeep upkeep,
+            MoveFault fault,
+            NodeSetup setup) {
         SimPlan plan = new SimPlan(
                 1, machines, 1, Policy.LAST_WRITER_WINS, EnumSet.of(Fault.KILL), 1, 0, 0, 0, 1, 1, 1, 1, false, upkeep);
         cluster = new SimCluster(plan, fault.rules(), setup, false);

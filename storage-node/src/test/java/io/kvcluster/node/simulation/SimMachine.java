@@ -76,6 +76,9 @@ final class SimMachine {
     /** It may be suspect of partitions that it is about to get. */
     boolean copies;
 
+    /** Writes that lost to an older value because a Raft group owned the key. */
+    int discardedWrites;
+
     private boolean suspected;
 
     private @Nullable Life life;

@@ -1,0 +1,74 @@
+package io.kvcluster.node.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.raft.Term;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ReleaseMarkerTest {
+    private static final int RELEASES = 1_000;
+
+    private final HeldEntries entries = new HeldEntries(1, new RaftMemory(Long.MAX_VALUE));
+    private final List<Long> written = new ArrayList<>();
+    private final Queue<Runnable> syncs = new ArrayDeque<>();
+    private final List<Long> marked = new ArrayList<>();
+    private final ReleaseMarker marker = new ReleaseMarker(
+            entries,
+            0,
+            (released, durable) -> {
+                written.add(released);
+                syncs.add(durable);
+            },
+            this::marked);
+
+    ReleaseMarkerTest() {
+        for (int i = 0; i < RELEASES; i++) {
+            entries.add(HeldEntry.of(new Term(1, 1), Key.of("key-" + i), KeyRecord.EMPTY.of(KeyRecord.RELEASED)));
+        }
+    }
+
+    @Test
+    void aBacklogTakesTwoWrites() {
+        LongStream.rangeClosed(1, RELEASES).forEach(this::stored);
+        sync();
+
+        assertThat(written).containsExactly(1L, (long) RELEASES);
+        assertThat(marked).hasSize(RELEASES).isSorted();
+    }
+
+    @Test
+    void theMarkerDoesNotPassAReleaseThatIsNotStored() {
+        stored(1);
+        stored(3);
+        sync();
+        assertThat(marked).containsExactly(1L);
+
+        stored(2);
+        sync();
+        assertThat(written).containsExactly(1L, 3L);
+        assertThat(marked).containsExactly(1L, 2L, 3L);
+    }
+
+    private void stored(long index) {
+        marker.stored(entries.get(index), RELEASES);
+    }
+
+    private void marked(HeldEntry entry) {
+        marked.add(entry.index);
+        entries.stored(entry);
+        marker.advance(RELEASES);
+    }
+
+    private void sync() {
+        while (!syncs.isEmpty()) {
+            syncs.remove().run();
+        }
+    }
+}

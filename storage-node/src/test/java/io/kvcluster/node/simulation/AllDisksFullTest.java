@@ -1,0 +1,86 @@
+package io.kvcluster.node.simulation;
+
+import static io.kvcluster.node.simulation.StrongScript.applied;
+import static io.kvcluster.node.simulation.StrongScript.core;
+import static io.kvcluster.node.simulation.StrongScript.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** With every disk full, puts are refused at once, reads and deletes work at every level, and deletes free space. */
+class AllDisksFullTest {
+    private static final String VALUE = "x".repeat(1_000);
+    private static final int MORE_THAN_FIT = 600;
+
+    @ParameterizedTest(name = "single-leader write quorum {0}, written at {1}")
+    @CsvSource({"0, QUORUM", "0, STRONG", "1, STRONG", "2, STRONG", "3, STRONG"})
+    void readsAndDeletesWorkAndFreeSpace(int write, ConsistencyLevel writtenAt) {
+        StrongScript strong = StrongScript.of(3, write, NodeSetup.USUAL);
+        MoveScript script = strong.script;
+        List<Key> written = fill(strong, writtenAt);
+
+        long before = strong.nowMillis();
+        refused(script.put(strong.leader(), strong.key, VALUE, ConsistencyLevel.STRONG), Reason.DISK_FULL);
+        assertThat(strong.nowMillis() - before)
+                .as("milliseconds until the refusal")
+                .isLessThan(50);
+        for (ConsistencyLevel level : ConsistencyLevel.values()) {
+            Key key = written.get(level.ordinal());
+            for (SimMachine machine : strong.replicas()) {
+                assertThat(script.get(machine, key, level)).containsExactly(VALUE);
+            }
+        }
+        for (int i = 0; i < written.size(); i++) {
+            applied(script.delete(
+                    strong.leader(), written.get(i), ConsistencyLevel.values()[i % ConsistencyLevel.values().length]));
+            strong.pass(20);
+        }
+
+        script.await("no disk is full", () -> strong.replicas().stream().noneMatch(AllDisksFullTest::isFull));
+        strong.pass(1_000);
+        strong.put(strong.key, VALUE);
+        assertThat(strong.get(written.getFirst())).isEmpty();
+    }
+
+    @Test
+    void aNewLeaderServesReadsAndDeletes() {
+        StrongScript strong = StrongScript.singleLeader(3, 2, NodeSetup.USUAL);
+        List<Key> written = fill(strong, ConsistencyLevel.STRONG);
+
+        strong.takeDown(strong.leader());
+
+        assertThat(strong.get(written.getLast())).containsExactly(VALUE);
+        applied(strong.script.delete(strong.leader(), written.getLast(), ConsistencyLevel.STRONG));
+    }
+
+    /** Shrinks all disks, and writes until each one is full. Returns the keys that were acknowledged. */
+    private static List<Key> fill(StrongScript strong, ConsistencyLevel level) {
+        for (SimMachine machine : strong.replicas()) {
+            machine.disk.capacity(SimCluster.DISK_BYTES - machine.disk.freeBytes() + 6 * SimCluster.SEGMENT_BYTES);
+        }
+        List<Key> written = new ArrayList<>();
+        int refusedInARow = 0;
+        for (Key key : strong.keys(MORE_THAN_FIT)) {
+            if (strong.script.put(strong.leader(), key, VALUE, level) instanceof Outcome.Applied) {
+                written.add(key);
+                refusedInARow = 0;
+            } else if (++refusedInARow == 5) {
+                return written;
+            }
+            strong.pass(refusedInARow == 0 ? 10 : 1_000); // compaction may still find space
+        }
+        throw new AssertionError("the disks did not fill up");
+    }
+
+    private static boolean isFull(SimMachine machine) {
+        return core(machine).store().report().log().diskFull();
+    }
+}

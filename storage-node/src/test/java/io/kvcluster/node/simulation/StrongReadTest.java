@@ -1,0 +1,71 @@
+package io.kvcluster.node.simulation;
+
+import static io.kvcluster.node.simulation.StrongScript.PARTITION;
+import static io.kvcluster.node.simulation.StrongScript.core;
+import static io.kvcluster.node.simulation.StrongScript.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.RequestContexts;
+import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.node.version.SiblingMeta;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+/** When an operation that only reads a key writes to the Raft log, and when it must not. */
+class StrongReadTest {
+    @Test
+    void aReadAtANodeWithoutAReplicaDoesNotTakeTheKeyOver() {
+        StrongScript strong = StrongScript.leaderless(2, 1, 2, NodeSetup.USUAL);
+        SimMachine outsider = MoveScript.in(strong.script.cluster.machines, strong.replicas());
+        Key owned = strong.keys(1).getFirst();
+        strong.put(owned, "owned");
+        long before = core(strong.leader()).groups().report().takenOver();
+
+        assertThat(strong.script.read(outsider, strong.key, ConsistencyLevel.STRONG))
+                .isInstanceOfSatisfying(Outcome.Read.class, read -> {
+                    assertThat(read.siblings()).isEmpty();
+                    assertThat(read.service().level()).isEqualTo(ConsistencyLevel.STRONG);
+                });
+
+        assertThat(core(strong.leader()).groups().report().takenOver()).isEqualTo(before);
+        assertThat(strong.script.get(outsider, owned, ConsistencyLevel.STRONG)).containsExactly("owned");
+    }
+
+    @Test
+    void aMismatchCausedByExpiryHoldsUnderALeaderWhoseClockIsBehind() {
+        StrongScript strong = StrongScript.leaderless(3, 2, 2, NodeSetup.USUAL);
+        SimMachine leader = strong.leader();
+        Outcome written = strong.script.outcome(
+                leader,
+                new Command.Put(
+                        strong.key,
+                        new byte[] {1},
+                        new byte[0],
+                        500,
+                        RequestContexts.of(ConsistencyLevel.STRONG, leader.clock.nanos() + 1_000_000_000)));
+        strong.pass(600);
+
+        refused(
+                strong.script.putIfVersion(leader, strong.key, "too late", ((Outcome.Applied) written).version()),
+                Reason.VERSION_MISMATCH);
+
+        // No clock can bring a tombstone back to life.
+        assertThat(shown(strong, leader).siblings()).singleElement().matches(SiblingMeta::tombstone);
+    }
+
+    private static RecordMeta shown(StrongScript strong, SimMachine machine) {
+        AtomicReference<RecordMeta> shown = new AtomicReference<>();
+        core(machine)
+                .loops()
+                .getFirst()
+                .post(() -> shown.set(
+                        core(machine).replicas().get(PARTITION).group().shown(strong.key)));
+        strong.script.await("the record is read", () -> shown.get() != null);
+        return shown.get();
+    }
+}
