@@ -2,7 +2,7 @@
 # Runs the table below with TLC and compares each result with what is expected.
 #   ./run.sh path/to/tla2tools.jar [name pattern]      (default: all but the long runs; LONG=1 for all)
 # Line: name | numbers | script | rules taken away | expected: ok, or the property that must break; numbers by script:
-#   Move: R W epochs lost down · C: (Change) R W epochs lost, script = path:old set:new set:new R:new W · K: (Ownership) R W entries writes, script = leaders, +reads · M: (OwnMove) part · S: (Semisync) Q epochs entries · W: (Watermark)
+#   Move: R W epochs lost down · C: (Change) R W epochs lost, script = path:old set:new set:new R:new W · K: (Ownership) R W entries writes, script = leaders, +reads · M: (OwnMove) part · S: (Semisync) Q epochs entries · W: (Watermark) · R: (Recovery) part, script = the property to check, or empty for all
 jar=$(realpath "${1:?path of tla2tools.jar}"); want=${2:-.}; cd "$(dirname "$0")" || exit 2
 work=$(mktemp -d); trap 'rm -rf "$work"' EXIT; bad=0
 move="refuse since persist storeId writeBoth holdBoth holdAlways freshAcks ackFence copyBarrier copyEpoch copyProof copyFresh copyReads readNewStep doneBarrier backStep backBarrier barrierBoth dropFence dropBarrier lostSame lostAcks lostGone cas"
@@ -12,12 +12,13 @@ own="fenceQuorum fencedAnswer refuse refuseRepair refuseReads ackCheck durable q
 ownmove="fenceBoth fenceEpoch copyApplied frozenCopy"
 mark="promise waitLeaver asBegun allPairs"
 semi="fence fenceFirst truncate ownEpoch lastEpoch reach"
+recovery="epochFence refuse mute stopServing neverJoin copyAll unanimous compare lastTerm"
 one() { # name numbers script minus expected
   local name=$1 script=$3 minus=" $4 " expected=$5 module=Move all=$move rules="" r start=$SECONDS found
   read -r R W epochs lost down <<<"$2"
   case $script in
     T:*) module=Tombstone all=$tomb ;; W:*) module=Watermark all=$mark ;; C:*) module=Change all=$change ;; M:*) module=OwnMove all=$ownmove ;;
-    K:*) module=Ownership all=$own ;;  S:*) module=Semisync all=$semi ;;
+    K:*) module=Ownership all=$own ;;  S:*) module=Semisync all=$semi ;; R:*) module=Recovery all=$recovery ;;
   esac
   for r in $all; do [[ $minus == *" $r "* ]] || rules+=", \"$r\""; done
   { printf 'CONSTANTS A = A\n B = B\n C = C\n Rules = {%s}\n' "${rules#, }"
@@ -26,8 +27,8 @@ one() { # name numbers script minus expected
       printf ' D = D\n E = E\n Script <- %s\n Old = {%s}\n New = {%s}\n R0 = %s\n W0 = %s\n R1 = %s\n W1 = %s\n MaxEpoch = %s\n MaxLost = %s\n' \
         "$path" "$(sed 's/./&, /g; s/, $//' <<<"$old")" "$(sed 's/./&, /g; s/, $//' <<<"$new")" "$R" "$W" "$r1" "$w1" "$epochs" "$lost"
     fi
-    [[ $script == W:* ]] && printf ' D = D\n'
-    [[ $script != [KSCW]:* ]] && printf ' D = D\n Script <- %s\n' "${script#*:}"
+    [[ $script == [RW]:* ]] && printf ' D = D\n'
+    [[ $script != [KSCRW]:* ]] && printf ' D = D\n Script <- %s\n' "${script#*:}"
     [[ $module == Move ]] && printf ' R = %s\n W = %s\n MaxEpoch = %s\n MaxLost = %s\n Down = {%s}\n' "$R" "$W" "$epochs" "$lost" "$down"
     case $script in
       C:*)    printf 'SPECIFICATION Spec\nINVARIANTS %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoStaleRead NoLoss)" ;;
@@ -38,6 +39,7 @@ one() { # name numbers script minus expected
                 "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoLoss NoLate NoStaleRead StrongRead CasSound NoGhost NoRevival Once)" ;;
       M:*)    printf ' Part = "%s"\nSPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "$R" "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoLoss NoLate)" ;;
       S:*)    printf ' None = None\n Q = %s\n MaxEpoch = %s\n MaxLen = %s\nSPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "$R" "$W" "$epochs" "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoLoss)" ;;
+      R:*)    printf ' Part = "%s"\nSPECIFICATION Spec\nINVARIANTS %s\n' "$R" "$([[ $script == R: ]] && echo NoLoss Sealed NoRevival Stopped BestLog || echo "${script#R:}")" ;;
       Live:*) printf 'SPECIFICATION LiveSpec\nPROPERTY Ends\n' ;;
       *)      printf 'SPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || { [[ $minus == *lostGone* ]] && echo NoStaleRead || echo NoStaleRead NoLoss; })" ;;
     esac; } > "$work/$name.cfg"
