@@ -12,6 +12,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Delays;
+import io.kvcluster.operator.status.StatusCalculator;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
@@ -39,7 +40,7 @@ final class NextRing {
         RingMoves.Decision moves = RingMoves.decide(world, ring);
         waits.addAll(moves.waits());
         Optional<Step.AdvanceRing> next = next(world, ring, moves, waits);
-        switch (RecoveryRequest.decide(world, ring, waits)) {
+        switch (RecoveryRequest.decide(world, ring, () -> StatusCalculator.requiresRecovery(world, ring), waits)) {
             case RecoveryRequest.Apply(Ring recovered, String summary) ->
                 steps.add(new Step.ForcedRecovery(recovered, summary));
             case RecoveryRequest.Refuse(String annotation) -> steps.add(new Step.RefuseRecovery(annotation));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -61,14 +62,22 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
     /**
      * Whether only a forced recovery restores service. If no member survives, every store must be known to be lost: silence everywhere
      * is more likely an outage of the network or of Kubernetes, and a recovery would discard all data.
+     *
+     * @param required whether the Available condition asks for a recovery. It allows time for repair and elections, so it decides when
+     *     no member is lost.
      */
-    boolean needRecovery(Observation world, Ring ring) {
+    boolean needRecovery(Observation world, Ring ring, BooleanSupplier required) {
         if (survivors.isEmpty() && !unreachable.isEmpty()) {
             return false;
         }
+        if (lost().isEmpty()) {
+            return health(world).values().stream().anyMatch(health -> !health.leaderless().isEmpty())
+                    && required.getAsBoolean();
+        }
         return ForcedRecovery.blocksReplacement(ring, lostStores())
                 || lost().stream().anyMatch(member -> ReplacedStores.mayHoldOnlyCopy(world, ring, member))
-                || hasGroupThatCannotElect(world);
+                || hasGroupThatCannotElect(world)
+                || required.getAsBoolean();
     }
 
     private boolean hasGroupThatCannotElect(Observation world) {

@@ -12,6 +12,7 @@ import io.kvcluster.ring.change.ForcedRecovery;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Offers a forced recovery in the status when one is needed, and evaluates the annotation that confirms it (ADR 29).
@@ -38,17 +39,20 @@ public final class RecoveryRequest {
     private final Observation world;
     private final Ring ring;
     private final Losses losses;
+    private final boolean needed;
     private final List<Wait> waits;
 
-    private RecoveryRequest(Observation world, Ring ring, List<Wait> waits) {
+    private RecoveryRequest(Observation world, Ring ring, BooleanSupplier required, List<Wait> waits) {
         this.world = world;
         this.ring = ring;
         this.losses = Losses.of(world, ring);
+        this.needed = losses.needRecovery(world, ring, required);
         this.waits = waits;
     }
 
-    public static Decision decide(Observation world, Ring ring, List<Wait> waits) {
-        RecoveryRequest request = new RecoveryRequest(world, ring, waits);
+    /** @param required whether the Available condition asks for a recovery */
+    public static Decision decide(Observation world, Ring ring, BooleanSupplier required, List<Wait> waits) {
+        RecoveryRequest request = new RecoveryRequest(world, ring, required, waits);
         Map<String, String> annotations = world.cluster().getMetadata().getAnnotations();
         String value = annotations == null ? null : annotations.get(Labels.FORCE_RECOVERY);
         Decision decision = value == null ? new None() : request.evaluate(value);
@@ -68,7 +72,7 @@ public final class RecoveryRequest {
     }
 
     private void offer() {
-        if (!losses.undecided().isEmpty() || !losses.needRecovery(world, ring)) {
+        if (!losses.undecided().isEmpty() || !needed) {
             return;
         }
         String annotation = Labels.FORCE_RECOVERY + "="
@@ -113,7 +117,7 @@ public final class RecoveryRequest {
         if (!losses.undecided().isEmpty()) {
             return Optional.empty();
         }
-        if (!losses.needRecovery(world, ring)) {
+        if (!needed) {
             return Optional.of("the cluster needs no forced recovery, or none of its members is reachable");
         }
         if (confirmation.members().isEmpty()) {

@@ -121,6 +121,14 @@ public final class StatusCalculator {
                 blockers(before, waits, now));
     }
 
+    /** Whether the Available condition has the reason RecoveryRequired. */
+    public static boolean requiresRecovery(Observation world, Ring ring) {
+        return Health.of(world, ring, true)
+                .outage()
+                .filter(problem -> problem.reason().equals(Outage.Cause.RAFT_DATA_LOST.reason()))
+                .isPresent();
+    }
+
     /** Members that the operator hears of, for metrics. */
     public static int liveMembers(KvClusterStatus status) {
         return (int) status.members().stream().filter(MemberStatus::live).count();
