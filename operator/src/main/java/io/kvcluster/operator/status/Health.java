@@ -45,7 +45,9 @@ record Health(
                         .filter(member -> isMissing(world, member))
                         .toList(),
                 under,
-                OutageReport.of(world, ring, outages).or(() -> withoutEndpoints(world)),
+                OutageReport.of(world, ring, outages)
+                        .or(() -> withoutEndpoints(world))
+                        .map(outage -> FirstStart.isUnderWay(world, ring) ? FirstStart.STARTING : outage),
                 MemberProblem.summary(states),
                 leader);
     }

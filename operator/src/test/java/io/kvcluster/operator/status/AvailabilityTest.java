@@ -324,6 +324,18 @@ class AvailabilityTest {
     }
 
     @Test
+    void aNewClusterIsStartingUntilItsMembersStopMakingProgress() {
+        world = World.started("{replicas: 3}");
+        world.withStatus(status()).writeRing(world.firstRing());
+        world.nodes().steadySince(World.uid(A), World.NOW);
+        assertThat(condition("Available").getReason()).isEqualTo("Starting");
+        world.withStatus(status()).serveAll().unheard(A).unheard(B);
+        assertThat(condition("Available").getReason()).isEqualTo("Starting");
+        world.later(World.NOW.plusSeconds(15));
+        assertUnavailable("MembersDisconnected");
+    }
+
+    @Test
     void aLiveMemberThatDoesNotServeSaysSo() {
         world.phase(B, Phase.FAILED);
         assertThat(problems()).containsExactly(null, "NotServing", null);

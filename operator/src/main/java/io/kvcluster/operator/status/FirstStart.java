@@ -1,0 +1,40 @@
+package io.kvcluster.operator.status;
+
+import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.operator.observation.Observation;
+import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import java.time.Duration;
+import java.util.Set;
+
+/** The seconds in which the members of a new cluster adopt the first ring, connect and elect leaders. No remedy is needed then. */
+final class FirstStart {
+    static final Problem STARTING =
+            new Problem("Starting", "the members are adopting the first ring and connecting to each other");
+
+    private static final Set<String> REASONS_BEFORE = Set.of("NoRing", STARTING.reason());
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    private FirstStart() {}
+
+    /** Whether the cluster has never been available, all members are reachable, and they are still making progress. */
+    static boolean isUnderWay(Observation world, Ring ring) {
+        KvClusterStatus before = world.cluster().getStatus();
+        return ring.epoch() == 1
+                && before != null
+                && before.conditions().stream()
+                        .anyMatch(condition -> "Available".equals(condition.getType())
+                                && REASONS_BEFORE.contains(condition.getReason()))
+                && ring.members().stream()
+                        .allMatch(member -> world.report(member).isPresent())
+                && ring.members().stream().anyMatch(member -> changedRecently(world, member));
+    }
+
+    private static boolean changedRecently(Observation world, Member member) {
+        return world.pod(member.getName())
+                .flatMap(PodView::state)
+                .filter(state -> state.steadySince().plus(PATIENCE).isAfter(world.now()))
+                .isPresent();
+    }
+}
