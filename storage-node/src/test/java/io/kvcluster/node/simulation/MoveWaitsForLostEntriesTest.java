@@ -1,0 +1,53 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.proto.ring.MovePhase;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+/** A replica whose Raft log was destroyed is no evidence that a partition has no entries to carry over to its new replicas. */
+class MoveWaitsForLostEntriesTest {
+    private static final long MILLIS = 1_000_000;
+
+    /** Of the three old replicas, one never received the entry, one loses it, and the one that leaves is down. */
+    @Test
+    void aPartitionDoesNotLeaveTheOnlyReplicaWithACommittedEntry() {
+        MoveScript script = new MoveScript(4, 3, 2, 2, MoveFault.NONE);
+        script.operator.want(5, 3, 2, 2);
+        MoveScript.Held move = script.heldWithAllCopied();
+        int partition = move.partition();
+        Key key = move.key();
+        SimMachine keeps = move.leaves();
+        SimMachine loses = move.stay().getFirst();
+        SimMachine misses = move.stay().getLast();
+        List<SimMachine> writers = List.of(keeps, loses);
+
+        // The joining replica is slow enough to be fenced without receiving the entry.
+        script.cut(misses, script.othersThan(misses));
+        script.cluster.world.runForMillis(5_000);
+        writers.forEach(writer -> script.cluster.network.slow(writer.name, move.joins().name, 40 * MILLIS));
+        AtomicReference<Outcome> write = script.begin(keeps, key, "acknowledged", ConsistencyLevel.STRONG);
+        script.await("the write ends", () -> write.get() != null);
+        assertThat(write.get()).isInstanceOf(Outcome.Applied.class);
+        keeps.goAway();
+        new ReplicaProbe(script, loses, partition).restart();
+        script.empty(loses, partition);
+        script.heal();
+
+        script.operator.hold(false);
+        script.cluster.world.runForMillis(20_000);
+        assertThat(script.ring().moves(partition))
+                .as("the partition still moves")
+                .isTrue();
+        assertThat(script.ring().move(partition).getPhase()).isEqualTo(MovePhase.READ_NEW);
+
+        keeps.comeBack();
+        script.awaitSettled();
+        assertThat(script.get(misses, key, ConsistencyLevel.STRONG)).containsExactly("acknowledged");
+    }
+}

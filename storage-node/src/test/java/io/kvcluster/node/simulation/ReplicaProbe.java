@@ -1,0 +1,111 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.NodeCore;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyFinder;
+import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.replica.Held;
+import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.WriteListener;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordCodec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Gives a script direct access to one machine's replica of a partition. Each method runs the simulation until the replica responds. */
+record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
+    private static final long SEARCH_NANOS = 2_000_000_000;
+
+    NodeCore core() {
+        return Objects.requireNonNull(machine.core());
+    }
+
+    private PartitionReplica replica() {
+        return core().replicas().get(partition);
+    }
+
+    KeyLister.Answer list(KeyLister.Question question) {
+        return call(done -> core().keys().list(question, done));
+    }
+
+    KeyLister.Answer listKeys() {
+        return list(new KeyLister.Question(partition, Optional.empty(), 100));
+    }
+
+    /** Searches the whole cluster, with this machine as the coordinator. */
+    KeyFinder.Answer search(Key prefix) {
+        long deadline = machine.clock.nanos() + SEARCH_NANOS;
+        return call(
+                done -> machine.find(new KeyFinder.Question(prefix.bytes(), Optional.empty(), 100, deadline), done));
+    }
+
+    /** The stored record; empty if there is none. */
+    KeyRecord record(Key key) {
+        Held held = call(done -> replica().repair().readLeft(key, reader(done)));
+        byte[] encoded = held.encoded();
+        return encoded == null ? KeyRecord.EMPTY : RecordCodec.decode(encoded);
+    }
+
+    /** Delivers a record as anti-entropy repair does. */
+    void merge(Key key, KeyRecord record) {
+        boolean merged = call(done -> replica()
+                .repair()
+                .merge(key, record, RecordCodec.encode(record), script.ring().epoch(), new WriteListener() {
+                    @Override
+                    public void durable() {
+                        done.accept(true);
+                    }
+
+                    @Override
+                    public void refused(Refusal why) {
+                        done.accept(false);
+                    }
+                }));
+        assertThat(merged).as("%s accepts the record", machine.name).isTrue();
+    }
+
+    /** Fences a key, as a Raft leader does that crashes before it proposes the takeover. */
+    void fence(Key key) {
+        this.<Held>call(done -> replica().group().fence(key, script.ring().epoch(), reader(done)));
+    }
+
+    /** Marks the replica as repaired, as anti-entropy repair does. That does not restore its Raft log. */
+    void clearSuspicion() {
+        this.<Boolean>call(done -> replica().repair().clearSuspicion(() -> done.accept(true)));
+    }
+
+    /** Crashes the process if it runs, starts it, and waits until it has a ring. */
+    void restart() {
+        machine.kill();
+        machine.boot();
+        script.await(machine.name + " has restarted", () -> machine.ring() != null);
+    }
+
+    private static ReadListener reader(Consumer<Held> done) {
+        return new ReadListener() {
+            @Override
+            public void held(Held held) {
+                done.accept(held);
+            }
+
+            @Override
+            public void refused(Refusal why) {
+                throw new AssertionError(why);
+            }
+        };
+    }
+
+    private <T> T call(Consumer<Consumer<T>> request) {
+        List<T> responses = new ArrayList<>();
+        replica().repair().loop().post(() -> request.accept(responses::add));
+        script.await(machine.name + " responds", () -> !responses.isEmpty());
+        return responses.getFirst();
+    }
+}

@@ -1,0 +1,51 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.version.KeyRecord;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A Raft group takes over a key that has no value, and releases it again. If a store that was absent later delivers the takeover's record, that
+ * record must not replace a newer write.
+ */
+class StaleTakeoverRecordTest {
+    private static final int PARTITION = 0;
+
+    private final MoveScript script =
+            new MoveScript(3, 3, 2, 2, new SimPlan.Upkeep(200, 1_000, 3 * 3_600_000, 100), MoveFault.NONE);
+    private final SimMachine machine = script.cluster.machines.getFirst();
+    private final ReplicaProbe replica = new ReplicaProbe(script, machine, PARTITION);
+    private final Key key = script.keyOf(PARTITION);
+
+    @Test
+    void theTakeoverOfAnAbsentKeyDoesNotReplaceALaterWrite() {
+        script.electLeaders();
+        assertThat(script.putIfVersion(machine, key, "never written", 42)).isInstanceOf(Outcome.NotApplied.class);
+        script.await("the takeover is applied", () -> replica.record(key).generation() == KeyRecord.OWNED);
+        KeyRecord takeover = replica.record(key);
+        script.cluster.machines.forEach(each -> script.awaitHeld(each, key, false));
+
+        assertLaterWriteSurvives(script.othersThan(script.leader(PARTITION)).getFirst(), takeover);
+        assertThat(takeover.greatestHlc())
+                .as("the timestamp that orders the takeover against later writes")
+                .isPositive();
+    }
+
+    /** Stores of earlier releases may still hold such a record. */
+    @Test
+    void aTakeoverWithoutATimestampDoesNotReplaceALaterWrite() {
+        assertLaterWriteSurvives(machine, KeyRecord.EMPTY.of(KeyRecord.OWNED));
+    }
+
+    private void assertLaterWriteSurvives(SimMachine coordinator, KeyRecord takeover) {
+        assertThat(script.put(coordinator, key, "later", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
+
+        replica.merge(key, takeover);
+
+        assertThat(script.get(machine, key, ConsistencyLevel.LOCAL)).containsExactly("later");
+    }
+}
