@@ -62,7 +62,7 @@ class FindKeysIT {
             nodes.stop(1);
             assertThatThrownBy(() -> find(nodes, 0, "user/", 7))
                     .isInstanceOf(StatusRuntimeException.class)
-                    .hasMessageContaining("no majority of the replicas");
+                    .hasMessageContaining("too few replicas");
         }
     }
 

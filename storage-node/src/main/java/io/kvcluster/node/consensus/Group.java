@@ -526,6 +526,11 @@ final class Group implements ReadQuestion.Reader {
         whenStored(core.last().index(), ties.clock().nanos() + SHOWN_NANOS, then);
     }
 
+    /** As {@link #whenStored(Consumer)}, but does not wait for entries that are not committed yet. */
+    void whenAppliedAreStored(Consumer<Boolean> then) {
+        whenStored(applied, ties.clock().nanos() + SHOWN_NANOS, then);
+    }
+
     private void whenStored(long upTo, long until, Consumer<Boolean> then) {
         writer.hurry();
         if (stored >= Math.min(upTo, core.last().index())) {

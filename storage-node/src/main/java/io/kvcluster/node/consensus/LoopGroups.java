@@ -514,10 +514,14 @@ final class LoopGroups {
         return meta != null && meta.generation() == KeyRecord.OWNED && meta.greatestHlc() >= version;
     }
 
+    /** False while the log is still being loaded, and if this replica has lost entries: an acknowledged write may be missing then. */
     void whenShown(int partition, Consumer<Boolean> then) {
+        followRing();
         Hosted hosted = groups.get(partition);
         if (hosted == null) {
-            then.accept(true);
+            then.accept(!opening.containsKey(partition));
+        } else if (!hosted.group().isWhole()) {
+            then.accept(false);
         } else {
             hosted.group().whenStored(then);
         }
@@ -528,7 +532,13 @@ final class LoopGroups {
         if (hosted == null || stopped) {
             then.accept(false);
         } else {
-            hosted.operations().confirmLeadership(then);
+            hosted.operations().confirmLeadership(confirmed -> {
+                if (confirmed) {
+                    hosted.group().whenAppliedAreStored(then);
+                } else {
+                    then.accept(false);
+                }
+            });
         }
     }
 

@@ -106,10 +106,12 @@ public final class Coordination {
                 rule,
                 setup.missed(),
                 new RingInUse(setup.rings()));
-        this.coordinator =
-                new Coordinator(node, setup.rings(), setup.policies(), setup.replicas(), setup.groups(), setup.loops());
+        ListingBarrier barrier = new ListingBarrier(setup);
+        PartitionListing listing = new PartitionListing(node, setup, barrier);
+        this.coordinator = new Coordinator(
+                node, setup.rings(), setup.policies(), setup.replicas(), setup.groups(), listing, setup.loops());
         this.requests = new PeerRequests(setup.replicas(), setup.rings(), coordinator, setup.clock(), events);
-        this.localKeys = new LocalKeys(setup.replicas(), setup.loops(), setup.rings(), setup.groups());
+        this.localKeys = new LocalKeys(setup.replicas(), setup.loops(), setup.rings(), barrier);
         this.finder = new KeySearch(setup, localKeys);
     }
 

@@ -7,8 +7,6 @@ import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.replica.ListedKeys;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.ConflictPolicy;
@@ -48,6 +46,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
     private final Protocol quorums;
     private final Protocol strong;
     private final Protocol led;
+    private final PartitionListing listing;
     private final List<PartitionReplica> replicas;
     private final List<Lane> lanes;
     private volatile @Nullable Reason closed = Reason.STARTING;
@@ -63,9 +62,11 @@ public final class Coordinator implements CommandHandler, KeyLister {
             Supplier<ConflictPolicy> policies,
             List<PartitionReplica> replicas,
             GroupLeaders groups,
+            PartitionListing listing,
             List<Loop> loops) {
         this.node = node;
         this.rings = rings;
+        this.listing = listing;
         this.replicas = List.copyOf(replicas);
         this.lanes = loops.stream().map(Lane::new).toList();
         this.quorums = new QuorumProtocol(node, policies, this.replicas);
@@ -153,42 +154,9 @@ public final class Coordinator implements CommandHandler, KeyLister {
                     "partition is " + question.partition() + ", but must be 0.." + (replicas.size() - 1))));
         } else if (!lanes.get(question.partition() % lanes.size())
                 .loop
-                .offer(() -> done.accept(listed(question, ring)))) {
+                .offer(() -> listing.list(question, ring, done))) {
             done.accept(new Answer.Refused(overloaded()));
         }
-    }
-
-    private Answer listed(Question question, Ring ring) {
-        return switch (replicas.get(question.partition()).keys(question.after(), question.limit(), ring.epoch())) {
-            case ListedKeys.Page page -> new Answer.Page(page.keys(), page.last(), ring.epoch());
-            case ListedKeys.Refused refused -> new Answer.Refused(notListed(refused.why(), question.partition()));
-        };
-    }
-
-    private Outcome.NotApplied notListed(Refusal why, int partition) {
-        return switch (why) {
-            case NOT_A_REPLICA ->
-                new Outcome.NotApplied(
-                        Reason.NOT_A_REPLICA,
-                        false,
-                        "node " + node.name() + " has no copy of partition " + partition
-                                + ": /ring names those that have");
-            case WRONG_EPOCH -> new Outcome.NotApplied(Reason.WRONG_EPOCH, true, "the ring changed meanwhile");
-            case CANNOT_SAY,
-                    RECOVERING,
-                    OVERLOADED,
-                    DISK_FULL,
-                    TOO_LARGE,
-                    TOO_MANY_SIBLINGS,
-                    OWNED,
-                    BAD_CONTEXT,
-                    BELOW_WATERMARK,
-                    FAILED ->
-                new Outcome.NotApplied(
-                        Reason.CANNOT_SAY,
-                        true,
-                        "node " + node.name() + " cannot say what it holds of partition " + partition);
-        };
     }
 
     Outcome.NotApplied overloaded() {

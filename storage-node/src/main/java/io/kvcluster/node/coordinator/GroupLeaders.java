@@ -25,7 +25,7 @@ public interface GroupLeaders {
      */
     void whenShown(int partition, Consumer<Boolean> then);
 
-    /** Reports whether this node leads the group, confirmed after the call, and has applied every committed entry. */
+    /** Reports whether this node leads the group, confirmed after the call, and its index includes every committed entry. */
     void confirmLeadership(int partition, Consumer<Boolean> then);
 
     /** What the key is when every write that has ended before is there. Only the leader answers. */

@@ -19,6 +19,7 @@ import io.kvcluster.proto.peer.KeysAnswer;
 import io.kvcluster.proto.peer.KeysQuestion;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.ListingQuorum;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -32,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all nodes for their first keys with a prefix, and ends when a majority of each partition's replicas has answered: a write
- * that was acknowledged at a majority is in one of them. Of a key that several tell, the greatest dot tells whether it lives.
+ * Asks all nodes for their first keys with a prefix, and responds once every partition has reached its {@link ListingQuorum}. If several
+ * replicas report a key, the greatest dot decides whether it is live.
  */
 final class KeySearch implements KeyFinder {
     /** Until nodes that had another ring are asked again. */
@@ -78,7 +79,7 @@ final class KeySearch implements KeyFinder {
         private final Question question;
         private final Ring ring;
         private final Consumer<Answer> done;
-        private final int[] answers;
+        private final List<ListingQuorum> quorums = new ArrayList<>();
         private final Map<Key, FoundKey> found = new TreeMap<>();
         private final List<String> silent = new ArrayList<>();
         private int uncovered;
@@ -92,7 +93,9 @@ final class KeySearch implements KeyFinder {
             this.question = question;
             this.ring = ring;
             this.done = done;
-            this.answers = new int[ring.partitions()];
+            for (int partition = 0; partition < ring.partitions(); partition++) {
+                quorums.add(new ListingQuorum(ring, partition));
+            }
             this.uncovered = ring.partitions();
         }
 
@@ -105,9 +108,7 @@ final class KeySearch implements KeyFinder {
                     .setLimit(question.limit())
                     .build();
             Set<Member> readers = new LinkedHashSet<>();
-            for (int partition = 0; partition < ring.partitions(); partition++) {
-                readers.addAll(ring.readers(partition));
-            }
+            quorums.forEach(quorum -> readers.addAll(quorum.members()));
             waiting = readers.size();
             for (Member member : readers) {
                 if (member.getStoreId().equals(storeId)) {
@@ -156,18 +157,20 @@ final class KeySearch implements KeyFinder {
                 }
                 done.accept(refused(
                         Reason.NOT_ENOUGH_REPLICAS,
-                        "of " + uncovered + " partitions no majority of the replicas could name its keys"
+                        "too few replicas of " + uncovered + " partitions could list their keys"
                                 + (silent.isEmpty() ? "" : "; no answer from " + String.join(", ", silent))));
             }
         }
 
         private void count(Member member, KeysAnswer answer) {
+            Set<Integer> led = Set.copyOf(answer.getLedPartitionsList());
             for (int partition : answer.getPartitionsList()) {
-                if (partition < answers.length) {
-                    List<Member> readers = ring.readers(partition);
-                    if (readers.contains(member) && ++answers[partition] == readers.size() / 2 + 1) {
-                        uncovered--;
-                    }
+                if (partition >= 0
+                        && partition < quorums.size()
+                        && !quorums.get(partition).isReached()) {
+                    ListingQuorum quorum = quorums.get(partition);
+                    quorum.add(member.getStoreId(), led.contains(partition));
+                    uncovered -= quorum.isReached() ? 1 : 0;
                 }
             }
             for (FoundKey key : answer.getKeysList()) {

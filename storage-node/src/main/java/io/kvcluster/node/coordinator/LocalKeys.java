@@ -36,10 +36,11 @@ final class LocalKeys {
     private final List<PartitionReplica> replicas;
     private final List<Loop> loops;
     private final Supplier<@Nullable Ring> rings;
-    private final GroupLeaders groups;
+    private final ListingBarrier barrier;
 
-    LocalKeys(List<PartitionReplica> replicas, List<Loop> loops, Supplier<@Nullable Ring> rings, GroupLeaders groups) {
-        this.groups = groups;
+    LocalKeys(
+            List<PartitionReplica> replicas, List<Loop> loops, Supplier<@Nullable Ring> rings, ListingBarrier barrier) {
+        this.barrier = barrier;
         this.replicas = replicas;
         this.loops = loops;
         this.rings = rings;
@@ -93,7 +94,7 @@ final class LocalKeys {
         boolean last = true;
         for (Part part : parts) {
             all.putAll(part.found);
-            answer.addAllPartitions(part.covered);
+            answer.addAllPartitions(part.covered).addAllLedPartitions(part.led);
             last &= !part.more;
         }
         long bytes = 0;
@@ -142,6 +143,7 @@ final class LocalKeys {
         private final long epoch;
         private final TreeMap<Key, FoundKeys.Found> found = new TreeMap<>();
         private final List<Integer> covered = new ArrayList<>();
+        private final List<Integer> led = new ArrayList<>();
         private boolean more;
         private int partition;
 
@@ -161,9 +163,12 @@ final class LocalKeys {
 
         void next(Runnable ended) {
             boolean taken = partition < replicas.size()
-                    && loop.offer(() -> groups.whenShown(partition, shown -> {
-                        if (shown && look(replicas.get(partition))) {
+                    && loop.offer(() -> barrier.await(partition, includes -> {
+                        if (includes != ListingBarrier.Includes.UNKNOWN && look(replicas.get(partition))) {
                             covered.add(partition);
+                            if (includes == ListingBarrier.Includes.ALL_COMMITTED) {
+                                led.add(partition);
+                            }
                         }
                         partition += loops.size();
                         next(ended);

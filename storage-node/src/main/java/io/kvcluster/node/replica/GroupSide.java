@@ -142,6 +142,23 @@ public final class GroupSide {
         changes.whenDurable(key, () -> reads.read(key, Integer.MAX_VALUE, 0, listener));
     }
 
+    /** As {@link #read}, but includes committed entries that are not applied yet, and also reads a suspect replica. */
+    public void readStored(Key key, ReadListener listener) {
+        Held decided = committed(key);
+        if (decided == null) {
+            changes.whenDurable(key, () -> reads.readAnyway(key, listener));
+        } else {
+            listener.held(decided);
+        }
+    }
+
+    /** For each key with an unapplied Raft entry, committed or not, the latest version in the log. */
+    public Map<Key, Long> versionsInLog() {
+        Map<Key, Long> versions = new HashMap<>();
+        ahead.each((key, record) -> versions.merge(key, record.greatestHlc(), Math::max));
+        return versions;
+    }
+
     // --- a key is taken over
 
     /**

@@ -51,8 +51,10 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
                 .toList();
         done.accept(new KeyLister.Answer.Page(
                 following.subList(0, Math.min(question.limit(), following.size())),
+                List.of(),
                 following.size() <= question.limit(),
-                7));
+                7,
+                new KeyLister.Source("00000000000000a1", 7, false, false)));
     }
 
     /** A page ends where its limit does, as if a deleted key followed. */

@@ -29,6 +29,7 @@ import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.ListKeysRequest;
 import io.kvcluster.proto.kv.ListKeysResponse;
 import io.kvcluster.proto.kv.PutRequest;
+import io.kvcluster.proto.kv.StoredRecord;
 import io.kvcluster.proto.kv.WriteResponse;
 import java.util.List;
 import java.util.Optional;
@@ -82,18 +83,41 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
         KeyLister.Question question = new KeyLister.Question(
                 RequestRules.partition("partition", request.getPartition()),
                 after(request.getAfter()),
-                RequestRules.keysPerPage("limit", Integer.toUnsignedLong(request.getLimit())));
+                RequestRules.keysPerPage("limit", Integer.toUnsignedLong(request.getLimit())),
+                request.getStoredRecords());
         keys.list(question, answer -> {
             switch (answer) {
-                case KeyLister.Answer.Page page -> {
-                    ListKeysResponse.Builder response =
-                            ListKeysResponse.newBuilder().setLast(page.last()).setRingEpoch(page.ringEpoch());
-                    page.keys().forEach(key -> response.addKeys(UnsafeByteOperations.unsafeWrap(key.bytes())));
-                    complete(client, response.build());
-                }
+                case KeyLister.Answer.Page page -> complete(client, encode(page));
                 case KeyLister.Answer.Refused refused -> fail(client, Problem.of(refused.why()));
             }
         });
+    }
+
+    private static ListKeysResponse encode(KeyLister.Answer.Page page) {
+        ListKeysResponse.Builder response = ListKeysResponse.newBuilder()
+                .setLast(page.last())
+                .setRingEpoch(page.ringEpoch())
+                .setStoreId(page.source().storeId())
+                .setChangedEpoch(page.source().changedEpoch())
+                .setLeader(page.source().leader())
+                .setSuspect(page.source().suspect());
+        page.keys().forEach(key -> response.addKeys(UnsafeByteOperations.unsafeWrap(key.bytes())));
+        page.records().forEach(record -> response.addRecords(encode(record)));
+        return response.build();
+    }
+
+    private static StoredRecord encode(KeyLister.StoredRecord record) {
+        StoredRecord.Builder encoded = StoredRecord.newBuilder()
+                .setKey(UnsafeByteOperations.unsafeWrap(record.key().bytes()))
+                .setVersion(record.version())
+                .setHasSiblings(record.hasSiblings())
+                .setUnreadable(record.unreadable())
+                .setUnappliedVersion(record.unappliedVersion());
+        Outcome.Version value = record.value();
+        if (value != null) {
+            encoded.setValue(UnsafeByteOperations.unsafeWrap(value.holder(), value.start(), value.bytes()));
+        }
+        return encoded.build();
     }
 
     @Override

@@ -1,0 +1,72 @@
+package io.kvcluster.ring;
+
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.ring.MovePhase;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides when the key listings of a partition's replicas together include every write that was acknowledged at level quorum or stronger.
+ * Each listing must include the writes in its replica's Raft log. Not thread-safe.
+ *
+ * <p>In leaderless mode, a majority is enough. In single-leader mode, the write quorum may be less than a majority, so the listings must come
+ * from {@link QuorumNeeds#votes} replicas, or from the confirmed leader.
+ *
+ * <p>In phase READ_NEW of a move, the rule applies to both replica sets. The target set may not have received the Raft entries that the current
+ * set committed before this phase. The current set misses the writes that follow the move, and its members may not know that the move has ended.
+ */
+public final class ListingQuorum {
+    private final List<ReplicaSet> sets = new ArrayList<>(2);
+    private final Set<String> listed = new HashSet<>();
+    /** Whether no write can have bypassed the leader. */
+    private final boolean leaderHasAllWrites;
+
+    private boolean leaderListed;
+
+    private record ReplicaSet(List<Member> members, int neededWithoutLeader) {
+        static ReplicaSet of(List<Member> members, boolean singleLeader, int write) {
+            int size = members.size();
+            return new ReplicaSet(members, singleLeader ? QuorumNeeds.votes(size, write) : size / 2 + 1);
+        }
+    }
+
+    public ListingQuorum(Ring ring, int partition) {
+        boolean readsTarget = ring.moves(partition) && ring.move(partition).getPhase() == MovePhase.READ_NEW;
+        sets.add(ReplicaSet.of(ring.replicas(partition), ring.hasSingleLeader(partition), ring.write(partition)));
+        if (readsTarget) {
+            sets.add(ReplicaSet.of(
+                    ring.target(partition), ring.targetHasSingleLeader(partition), ring.targetWrite(partition)));
+        }
+        leaderHasAllWrites = ring.hasSingleLeader(partition) && (!readsTarget || ring.targetHasSingleLeader(partition));
+    }
+
+    /** The members whose listings count. */
+    public List<Member> members() {
+        return sets.stream().flatMap(set -> set.members().stream()).distinct().toList();
+    }
+
+    /** @param leader the store confirmed that it leads the partition's Raft group, and listed every committed write */
+    public void add(String storeId, boolean leader) {
+        if (members().stream().anyMatch(member -> member.getStoreId().equals(storeId))) {
+            listed.add(storeId);
+            leaderListed |= leader;
+        }
+    }
+
+    public boolean isReached() {
+        if (leaderListed && leaderHasAllWrites) {
+            return true;
+        }
+        return sets.stream().allMatch(this::isCovered);
+    }
+
+    /** The leader has every Raft write, but only a majority has every leaderless one. */
+    private boolean isCovered(ReplicaSet set) {
+        long count = set.members().stream()
+                .filter(member -> listed.contains(member.getStoreId()))
+                .count();
+        return count >= (leaderListed ? set.members().size() / 2 + 1 : set.neededWithoutLeader());
+    }
+}

@@ -1,0 +1,84 @@
+package io.kvcluster.node.coordinator;
+
+import io.kvcluster.node.command.KeyLister.Answer;
+import io.kvcluster.node.command.KeyLister.Question;
+import io.kvcluster.node.command.KeyLister.Source;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.replica.ListedKeys;
+import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.ring.Ring;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Serves listings of this node's replica of one partition. Runs on the partition's loop. */
+final class PartitionListing {
+    private final Replication.Node node;
+    private final Coordination.Setup setup;
+    private final ListingBarrier barrier;
+
+    PartitionListing(Replication.Node node, Coordination.Setup setup, ListingBarrier barrier) {
+        this.node = node;
+        this.setup = setup;
+        this.barrier = barrier;
+    }
+
+    void list(Question question, Ring ring, Consumer<Answer> done) {
+        int partition = question.partition();
+        PartitionReplica replica = setup.replicas().get(partition);
+        Refusal refusal = replica.repair().judge(ring.epoch());
+        if (refusal == Refusal.CANNOT_SAY && question.storedRecords()) {
+            // The store joins the partition and has not started to copy it. Any records here are left over from an
+            // earlier membership.
+            Source source = new Source(node.storeId(), ring.changedEpoch(partition), false, true);
+            done.accept(new Answer.Page(List.of(), List.of(), true, ring.epoch(), source));
+        } else if (refusal != null) {
+            done.accept(refused(refusal, partition));
+        } else if (question.storedRecords()) {
+            Consumer<Refusal> failed = why -> done.accept(refused(why, partition));
+            new StoredRecordScan(node, setup.policies().get(), replica, question, ring, done, failed).start();
+        } else {
+            barrier.await(partition, includes -> done.accept(keys(question, ring, replica, includes)));
+        }
+    }
+
+    private Answer keys(Question question, Ring ring, PartitionReplica replica, ListingBarrier.Includes includes) {
+        int partition = question.partition();
+        if (includes == ListingBarrier.Includes.UNKNOWN) {
+            return refused(
+                    Reason.CANNOT_SAY,
+                    true,
+                    "node " + node.name() + " has not applied the Raft log of partition " + partition
+                            + ", so its listing could omit acknowledged keys; the Raft group may have no leader");
+        }
+        Source source = new Source(
+                node.storeId(), ring.changedEpoch(partition), includes == ListingBarrier.Includes.ALL_COMMITTED, false);
+        return switch (replica.keys(question.after(), question.limit(), ring.epoch())) {
+            case ListedKeys.Page page -> new Answer.Page(page.keys(), List.of(), page.last(), ring.epoch(), source);
+            case ListedKeys.Refused refused -> refused(refused.why(), partition);
+        };
+    }
+
+    private Answer refused(Refusal why, int partition) {
+        return switch (why) {
+            case NOT_A_REPLICA ->
+                refused(
+                        Reason.NOT_A_REPLICA,
+                        false,
+                        "node " + node.name() + " has no copy of partition " + partition
+                                + ": /ring names those that have");
+            case WRONG_EPOCH -> refused(Reason.WRONG_EPOCH, true, "the ring changed meanwhile");
+            default ->
+                refused(
+                        Reason.CANNOT_SAY,
+                        true,
+                        "node " + node.name() + " cannot list partition " + partition
+                                + " now: its replica is overloaded, or is being repaired or reindexed");
+        };
+    }
+
+    private static Answer refused(Reason reason, boolean retryable, String message) {
+        return new Answer.Refused(new Outcome.NotApplied(reason, retryable, message));
+    }
+}

@@ -1,0 +1,150 @@
+package io.kvcluster.node.coordinator;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.KeyLister.Answer;
+import io.kvcluster.node.command.KeyLister.Question;
+import io.kvcluster.node.command.KeyLister.Source;
+import io.kvcluster.node.command.KeyLister.StoredRecord;
+import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.replica.Held;
+import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.RepairSide;
+import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.node.version.Hlc;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.node.version.Sibling;
+import io.kvcluster.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one page of the records that a replica stores, for disaster recovery. It contacts no peer, waits for no Raft leader and also reads a
+ * suspect replica, so it promises nothing about acknowledged writes. It changes no record. Runs on the partition's loop.
+ */
+final class StoredRecordScan {
+    private final Replication.Node node;
+    private final ConflictPolicy policy;
+    private final PartitionReplica replica;
+    private final Question question;
+    private final Ring ring;
+    private final Consumer<Answer> done;
+    private final Consumer<Refusal> refused;
+    /** Changes when the replica loses or drops records. */
+    private final long life;
+
+    private final boolean suspect;
+    private final Map<Key, Long> versionsInLog;
+    private final TreeSet<Key> remaining = new TreeSet<>();
+    private final List<StoredRecord> records = new ArrayList<>();
+    private boolean indexEnded;
+    private long bytes;
+
+    StoredRecordScan(
+            Replication.Node node,
+            ConflictPolicy policy,
+            PartitionReplica replica,
+            Question question,
+            Ring ring,
+            Consumer<Answer> done,
+            Consumer<Refusal> refused) {
+        this.node = node;
+        this.policy = policy;
+        this.replica = replica;
+        this.question = question;
+        this.ring = ring;
+        this.done = done;
+        this.refused = refused;
+        this.life = replica.repair().life();
+        this.suspect = replica.repair().suspect();
+        this.versionsInLog = replica.group().versionsInLog();
+    }
+
+    void start() {
+        if (!(replica.repair().listLeft(question.after(), question.limit()) instanceof RepairSide.Listing.Page page)) {
+            refused.accept(Refusal.RECOVERING);
+            return;
+        }
+        indexEnded = page.upTo().isEmpty();
+        page.entries().forEach(entry -> remaining.add(entry.key()));
+        for (Key key : versionsInLog.keySet()) {
+            if (question.after().map(after -> key.compareTo(after) > 0).orElse(true)
+                    && page.upTo().map(upTo -> key.compareTo(upTo) <= 0).orElse(true)) {
+                remaining.add(key);
+            }
+        }
+        next();
+    }
+
+    private void next() {
+        if (replica.repair().life() != life) {
+            refused.accept(Refusal.RECOVERING);
+        } else if (remaining.isEmpty() || records.size() == question.limit() || bytes >= Limits.KEYS_PER_PAGE_BYTES) {
+            Source source = new Source(node.storeId(), ring.changedEpoch(question.partition()), false, suspect);
+            done.accept(new Answer.Page(List.of(), records, indexEnded && remaining.isEmpty(), ring.epoch(), source));
+        } else {
+            read(remaining.removeFirst());
+        }
+    }
+
+    private void read(Key key) {
+        replica.group().readStored(key, new ReadListener() {
+            @Override
+            public void held(Held held) {
+                byte[] encoded = held.encoded();
+                KeyRecord record = encoded == null ? KeyRecord.EMPTY : replica.decoded(key, encoded);
+                if (record == null) {
+                    addUnreadable(key);
+                } else {
+                    resolve(key, record);
+                }
+            }
+
+            @Override
+            public void refused(Refusal why) {
+                if (why == Refusal.CANNOT_SAY) {
+                    addUnreadable(key);
+                } else {
+                    refused.accept(why);
+                }
+            }
+        });
+    }
+
+    /** Applies the conflict policy, as a read does. */
+    private void resolve(Key key, KeyRecord record) {
+        long nowMillis = Hlc.millis(node.hlc().moment());
+        node.resolution()
+                .view(key, policy.view(record), nowMillis, replica.repair().loop(), resolved -> {
+                    Outcome.Version value = resolved.siblings().stream()
+                            .filter(sibling -> sibling.isLive(nowMillis))
+                            .findFirst()
+                            .map(StoredRecordScan::value)
+                            .orElse(null);
+                    add(key, record.greatestHlc(), value, resolved.siblings().size() > 1, false);
+                });
+    }
+
+    private static Outcome.Version value(Sibling sibling) {
+        return new Outcome.Version(sibling.dot().hlc(), sibling.holder(), sibling.start(), sibling.valueBytes(), false);
+    }
+
+    private void addUnreadable(Key key) {
+        RecordMeta meta = replica.group().shown(key);
+        add(key, meta == null ? 0 : meta.greatestHlc(), null, false, true);
+    }
+
+    private void add(Key key, long version, Outcome.@Nullable Version value, boolean hasSiblings, boolean unreadable) {
+        long inLog = versionsInLog.getOrDefault(key, 0L);
+        records.add(new StoredRecord(key, version, value, hasSiblings, unreadable, inLog > version ? inLog : 0));
+        bytes += key.bytes().length + (value == null ? 0 : value.holder().length);
+        replica.repair().loop().post(this::next);
+    }
+}
