@@ -35,8 +35,8 @@ final class BatchInFlight {
     private final List<BatchItem> items;
     private final RequestOptions options;
     private final long deadline;
-    private final AtomicReferenceArray<@Nullable Outcome> outcomes;
-    private final CompletableFuture<List<Outcome>> result = new CompletableFuture<>();
+    private final AtomicReferenceArray<@Nullable BatchOutcome> outcomes;
+    private final CompletableFuture<List<BatchOutcome>> result = new CompletableFuture<>();
     private final Set<Node> tried = new HashSet<>(); // between rounds only
     private int round;
 
@@ -50,7 +50,7 @@ final class BatchInFlight {
         this.outcomes = new AtomicReferenceArray<>(items.size());
     }
 
-    CompletableFuture<List<Outcome>> start() {
+    CompletableFuture<List<BatchOutcome>> start() {
         List<Integer> all = new ArrayList<>();
         for (int i = 0; i < items.size(); i++) {
             all.add(i);
@@ -121,14 +121,14 @@ final class BatchInFlight {
         }
     }
 
-    private Outcome ended(int index, CallFailure failure) {
-        return items.get(index) instanceof BatchItem.Get ? Messages.notRead(failure) : Messages.notWritten(failure);
+    private BatchOutcome ended(int index, CallFailure failure) {
+        return BatchOutcome.failed(items.get(index), failure);
     }
 
     private void finish() {
-        List<Outcome> all = new ArrayList<>(items.size());
+        List<BatchOutcome> all = new ArrayList<>(items.size());
         for (int i = 0; i < items.size(); i++) {
-            Outcome outcome = outcomes.get(i);
+            BatchOutcome outcome = outcomes.get(i);
             all.add(outcome != null ? outcome : ended(i, CallFailure.of(ClientReason.PROTOCOL, "no result")));
         }
         result.complete(List.copyOf(all));
@@ -210,11 +210,11 @@ final class BatchInFlight {
                 switch (one.getResultCase()) {
                     case GOT -> {
                         engine.discovery().heard(one.getGot().getServedBy().getRingEpoch(), at);
-                        outcomes.set(index, Messages.found(one.getGot()));
+                        outcomes.set(index, BatchOutcome.of(Messages.found(one.getGot())));
                     }
                     case WRITTEN -> {
                         engine.discovery().heard(one.getWritten().getServedBy().getRingEpoch(), at);
-                        outcomes.set(index, Messages.applied(one.getWritten()));
+                        outcomes.set(index, BatchOutcome.of(Messages.applied(one.getWritten())));
                     }
                     case FAILURE -> missed.add(new Missed(index, CallFailure.of(one.getFailure()), at));
                     case RESULT_NOT_SET ->

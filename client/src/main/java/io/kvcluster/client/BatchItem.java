@@ -28,7 +28,7 @@ public sealed interface BatchItem {
 
     /**
      * A write that is applied only if the condition holds of its key; else it ends as {@link WriteOutcome.NotApplied} with the reason {@code
-     * VERSION_MISMATCH}.
+     * VERSION_MISMATCH}. {@link KvClient#conditionalBatch} also returns the current version.
      */
     record If(Condition condition, BatchItem write) implements BatchItem {
         public If {

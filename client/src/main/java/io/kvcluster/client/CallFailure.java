@@ -49,26 +49,21 @@ record CallFailure(
 
     /** The result of one operation of a batch. */
     static CallFailure of(Failure failure) {
-        return new CallFailure(
-                failure.getReason().name(),
-                failure.getMessage(),
-                failure.getNotApplied(),
-                failure.getRetryable(),
-                false,
-                0,
-                ByteString.EMPTY,
-                0,
-                failure.getLeader());
+        return of(failure, false);
     }
 
     /** The result of one operation of a session. */
     static CallFailure ofSession(Failure failure) {
+        return of(failure, leavesService(failure.getReason().name()));
+    }
+
+    private static CallFailure of(Failure failure, boolean nodeSuspect) {
         return new CallFailure(
                 failure.getReason().name(),
                 failure.getMessage(),
                 failure.getNotApplied(),
                 failure.getRetryable(),
-                leavesService(failure.getReason().name()),
+                nodeSuspect,
                 failure.getServedBy().getRingEpoch(),
                 failure.getContext(),
                 failure.getVersion(),

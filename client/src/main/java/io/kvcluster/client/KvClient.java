@@ -101,13 +101,19 @@ public final class KvClient implements AutoCloseable {
 
     /** Outcomes in the order of the items. Not a transaction: each item ends on its own. */
     public List<Outcome> batch(List<BatchItem> items, RequestOptions options) {
+        return outcomes(conditionalBatch(items, options));
+    }
+
+    /** As {@link #batch}, and also returns the current version of each key whose {@link BatchItem.If condition} did not hold. */
+    public List<BatchOutcome> conditionalBatch(List<BatchItem> items, RequestOptions options) {
         return await(
-                batchAsync(items, options),
+                conditionalBatchAsync(items, options),
                 () -> items.stream()
-                        .<Outcome>map(item -> item instanceof BatchItem.Get
-                                ? new GetOutcome.Failed(
-                                        ClientReason.INTERRUPTED.name(), "interrupted while waiting", true)
-                                : interruptedWrite())
+                        .map(item -> BatchOutcome.of(
+                                item instanceof BatchItem.Get
+                                        ? new GetOutcome.Failed(
+                                                ClientReason.INTERRUPTED.name(), "interrupted while waiting", true)
+                                        : interruptedWrite()))
                         .toList());
     }
 
@@ -177,13 +183,19 @@ public final class KvClient implements AutoCloseable {
     }
 
     public CompletableFuture<List<Outcome>> batchAsync(List<BatchItem> items, RequestOptions options) {
+        return conditionalBatchAsync(items, options).thenApply(KvClient::outcomes);
+    }
+
+    public CompletableFuture<List<BatchOutcome>> conditionalBatchAsync(List<BatchItem> items, RequestOptions options) {
         return bounded(
                 failure -> items.stream()
-                        .<Outcome>map(item -> item instanceof BatchItem.Get
-                                ? Messages.notRead(failure)
-                                : Messages.notWritten(failure))
+                        .map(item -> BatchOutcome.failed(item, failure))
                         .toList(),
                 () -> new BatchInFlight(engine, items, options).start());
+    }
+
+    private static List<Outcome> outcomes(List<BatchOutcome> results) {
+        return results.stream().map(BatchOutcome::outcome).toList();
     }
 
     /** The newest ring that the client knows; empty before the first contact, and before the cluster has a ring. */
@@ -291,6 +303,21 @@ public final class KvClient implements AutoCloseable {
                 ? CompletableFuture.completedFuture(
                         new Answer.Failed<>(ClientReason.NODE_UNREACHABLE.name(), "no member has store id " + storeId))
                 : ask(Targets.only(node.get()), method, question, timeout);
+    }
+
+    /** The number of addresses that the client was configured with. */
+    int seeds() {
+        return engine.nodes().seeds().size();
+    }
+
+    /** Sends one request to a configured address, whichever node is behind it. The request must be idempotent. */
+    <Q, R> CompletableFuture<Answer<R>> askSeed(int seed, MethodDescriptor<Q, R> method, Q question, Duration timeout) {
+        return ask(Targets.only(engine.nodes().seeds().get(seed)), method, question, timeout);
+    }
+
+    /** Refreshes the ring if a response named a newer one. */
+    void sawRingEpoch(long epoch) {
+        engine.discovery().heard(epoch);
     }
 
     private <Q, R> CompletableFuture<Answer<R>> ask(

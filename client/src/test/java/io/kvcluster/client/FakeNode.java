@@ -38,6 +38,7 @@ import io.kvcluster.proto.kv.SessionAnswer;
 import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
+import io.kvcluster.proto.kv.StoredRecord;
 import io.kvcluster.proto.kv.WriteResponse;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -50,6 +51,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** One node of a {@link FakeCluster}. */
@@ -97,6 +99,8 @@ public final class FakeNode {
     private volatile String ownAddress = "";
     private volatile Supplier<Behaviour> behaviour = () -> SERVE;
     private volatile boolean readsToo = true;
+    private volatile boolean earlierRelease;
+    private volatile Consumer<ListKeysResponse.Builder> listings = _ -> {};
 
     FakeNode(FakeCluster owner, int index) {
         this.owner = owner;
@@ -130,6 +134,16 @@ public final class FakeNode {
     public void behave(Supplier<Behaviour> next) {
         readsToo = true;
         behaviour = next;
+    }
+
+    /** Lists keys as a release that knows no stored records and does not identify itself. */
+    public void actAsEarlierRelease() {
+        earlierRelease = true;
+    }
+
+    /** Changes each listing before it is sent. */
+    public void editListings(Consumer<ListKeysResponse.Builder> edit) {
+        listings = edit;
     }
 
     public void always(Behaviour one) {
@@ -450,13 +464,28 @@ public final class FakeNode {
                     .filter(key -> order.compare(key, request.getAfter()) > 0)
                     .sorted(order)
                     .toList();
-            serve(
-                    observer,
-                    () -> Optional.of(ListKeysResponse.newBuilder()
-                            .addAllKeys(following.subList(0, Math.min(10, following.size())))
-                            .setLast(following.size() <= 10)
-                            .setRingEpoch(ring.epoch())
-                            .build()));
+            ListKeysResponse.Builder page = ListKeysResponse.newBuilder()
+                    .addAllKeys(following.subList(0, Math.min(10, following.size())))
+                    .setLast(following.size() <= 10)
+                    .setRingEpoch(ring.epoch());
+            if (!earlierRelease) {
+                page.setStoreId(storeId()).setChangedEpoch(ring.changedEpoch(request.getPartition()));
+                if (request.getStoredRecords()) {
+                    page.getKeysList().forEach(key -> page.addRecords(record(key)));
+                    page.clearKeys();
+                }
+                listings.accept(page);
+            }
+            serve(observer, () -> Optional.of(page.build()));
+        }
+
+        private StoredRecord record(ByteString key) {
+            Stored stored = java.util.Objects.requireNonNull(map.get(key));
+            return StoredRecord.newBuilder()
+                    .setKey(key)
+                    .setVersion(stored.version())
+                    .setValue(stored.value())
+                    .build();
         }
 
         /** Pages of ten at most, as {@link #listKeys}. */
@@ -498,7 +527,9 @@ public final class FakeNode {
             if (asks
                     && operation.getPut().getIfVersion()
                             != version(operation.getPut().getKey())) {
-                return result.setFailure(failure(Reason.VERSION_MISMATCH, true)).build();
+                return result.setFailure(failure(Reason.VERSION_MISMATCH, true).toBuilder()
+                                .setVersion(version(operation.getPut().getKey())))
+                        .build();
             }
             return switch (behaviour.get()) {
                 case Behaviour.Refuse(Status.Code _, Reason reason) ->
@@ -531,7 +562,10 @@ public final class FakeNode {
             switch (operation.getOperationCase()) {
                 case GET ->
                     read(operation.getGet().getKey(), level, epoch)
-                            .ifPresentOrElse(result::setGot, () -> result.setFailure(failure(Reason.NOT_FOUND, true)));
+                            .ifPresentOrElse(
+                                    result::setGot,
+                                    () -> result.setFailure(failure(Reason.NOT_FOUND, true).toBuilder()
+                                            .setContext(operation.getGet().getKey())));
                 case PUT ->
                     result.setWritten(write(
                             operation.getPut().getKey(),

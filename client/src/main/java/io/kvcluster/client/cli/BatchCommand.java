@@ -1,12 +1,12 @@
 package io.kvcluster.client.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.BatchItem;
+import io.kvcluster.client.BatchOutcome;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
-import io.kvcluster.client.Outcome;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.records.Operations;
 import java.io.IOException;
@@ -52,9 +52,10 @@ final class BatchCommand implements Callable<Integer> {
         try (KvClient client = connection.open()) {
             // The ring spares hops: wait for it, but work without.
             boolean _ = client.awaitConnected(connection.timeout().dividedBy(2));
-            List<Outcome> outcomes = client.batch(items, connection.options(consistency.level()));
+            List<BatchOutcome> outcomes = client.conditionalBatch(items, connection.options(consistency.level()));
             print(items, outcomes);
             return outcomes.stream()
+                    .map(BatchOutcome::outcome)
                     .filter(outcome -> !(outcome instanceof GetOutcome.NotFound))
                     .mapToInt(Outcomes::exitCode)
                     .max()
@@ -71,12 +72,13 @@ final class BatchCommand implements Callable<Integer> {
         }
     }
 
-    private void print(List<BatchItem> items, List<Outcome> outcomes) {
+    private void print(List<BatchItem> items, List<BatchOutcome> outcomes) {
         ArrayNode results = Output.JSON.createArrayNode();
         Table table = new Table("KEY", "OUTCOME", "+VERSION", "VALUE OR REASON");
         for (int i = 0; i < items.size(); i++) {
             ByteString key = items.get(i).key();
-            JsonNode json = Outcomes.json(key, outcomes.get(i));
+            ObjectNode json = Outcomes.json(key, outcomes.get(i).outcome());
+            outcomes.get(i).mismatch().ifPresent(mismatch -> json.put("version", mismatch.version()));
             results.add(json);
             table.row(
                     KeyText.of(key),

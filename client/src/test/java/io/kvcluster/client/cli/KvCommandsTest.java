@@ -211,6 +211,9 @@ class KvCommandsTest {
         assertThat(batch.code()).as(batch.err()).isEqualTo(1);
         assertThat(batch.json().findValuesAsText("outcome")).containsExactly("applied", "not-applied", "found");
         assertThat(batch.json().at("/1/reason").asText()).isEqualTo("VERSION_MISMATCH");
+        assertThat(batch.json().at("/1/version").asLong())
+                .isPositive()
+                .isEqualTo(batch.json().at("/0/version").asLong());
         assertThat(batch.json().at("/2/value").asText()).isEqualTo("ada");
         Files.writeString(file, "{\"op\": \"put\", \"key\": \"a\", \"value\": \"1\", \"ifVersion\": \"latest\"}");
         assertThat(Kv.run("batch", server, file.toString()).err()).contains("\"ifVersion\" is latest");
