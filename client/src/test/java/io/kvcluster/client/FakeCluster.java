@@ -59,7 +59,11 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     public static FakeCluster onLoopback(int size) {
-        return new FakeCluster(size, size, true);
+        return onLoopback(size, size);
+    }
+
+    public static FakeCluster onLoopback(int size, int factor) {
+        return new FakeCluster(size, factor, true);
     }
 
     /** Fails as a host that is not there for addresses that no fake node has. */
@@ -119,6 +123,19 @@ public final class FakeCluster implements AutoCloseable {
                 .setWrite(factor)
                 .setPhase(MovePhase.COPY)
                 .setCopyEpoch(table.getEpoch()));
+        ring = Ring.require(
+                table.clearHash().setHash(RingJson.hash(table.build())).build());
+    }
+
+    /** The next epoch: every partition has a single leader and this write quorum. */
+    public void useSingleLeader(int write) {
+        RingTable.Builder table = ring.table().toBuilder()
+                .setEpoch(ring.epoch() + 1)
+                .setPreviousHash(ring.hash())
+                .setMode(Mode.SINGLE_LEADER);
+        table.getPartitionsBuilderList()
+                .forEach(partition ->
+                        partition.setSingleLeader(true).setWrite(write).setChangedEpoch(table.getEpoch()));
         ring = Ring.require(
                 table.clearHash().setHash(RingJson.hash(table.build())).build());
     }

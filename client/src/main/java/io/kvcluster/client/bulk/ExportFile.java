@@ -46,9 +46,10 @@ public final class ExportFile implements Closeable {
      * @param after the last key of that partition that is done; empty at its begin
      * @param keys lines written
      * @param bytes of those lines
+     * @param gaps the data that may be missing so far
      */
-    public record Progress(int partition, ByteString after, long keys, long bytes) {
-        static final Progress BEGIN = new Progress(0, ByteString.EMPTY, 0, 0);
+    public record Progress(int partition, ByteString after, long keys, long bytes, ExportGaps gaps) {
+        static final Progress BEGIN = new Progress(0, ByteString.EMPTY, 0, 0, ExportGaps.NONE);
     }
 
     private ExportFile(@Nullable Path progressFile, WritableByteChannel lines, boolean packed, Progress progress) {
@@ -101,7 +102,7 @@ public final class ExportFile implements Closeable {
     }
 
     /** The entries, and that the partition is done up to a key. */
-    void append(int partition, ByteString after, List<Entry> entries) throws IOException {
+    void append(int partition, ByteString after, List<Entry> entries, ExportGaps gaps) throws IOException {
         StringBuilder text = new StringBuilder();
         for (Entry entry : entries) {
             ObjectNode json = JSON.createObjectNode();
@@ -118,7 +119,12 @@ public final class ExportFile implements Closeable {
         if (lines instanceof FileChannel file) {
             file.force(false);
         }
-        progress = new Progress(partition, after, progress.keys() + entries.size(), progress.bytes() + bytes.length);
+        progress = new Progress(
+                partition,
+                after,
+                progress.keys() + entries.size(),
+                progress.bytes() + bytes.length,
+                progress.gaps().plus(gaps));
         save();
     }
 
@@ -137,6 +143,9 @@ public final class ExportFile implements Closeable {
         ObjectNode json = JSON.createObjectNode().put("partition", progress.partition());
         KeyText.write(json, "after", "afterEncoding", progress.after());
         json.put("keys", progress.keys()).put("bytes", progress.bytes());
+        if (!progress.gaps().isEmpty()) {
+            progress.gaps().writeTo(json);
+        }
         Path next = progressFile.resolveSibling(progressFile.getFileName() + ".next");
         Files.writeString(next, JSON.writeValueAsString(json) + "\n");
         Files.move(next, progressFile, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -160,7 +169,8 @@ public final class ExportFile implements Closeable {
                 json.path("partition").asInt(),
                 KeyText.read(json, "after", "afterEncoding"),
                 json.path("keys").asLong(),
-                json.path("bytes").asLong());
+                json.path("bytes").asLong(),
+                ExportGaps.read(json));
     }
 
     @Override

@@ -1,113 +1,122 @@
 package io.kvcluster.client.bulk;
 
 import com.google.protobuf.ByteString;
-import io.kvcluster.client.KeysOutcome;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.KvClient.Answer;
+import io.kvcluster.client.ReplicaListings;
+import io.kvcluster.proto.kv.ListKeysRequest;
+import io.kvcluster.proto.kv.ListKeysResponse;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.ListingQuorum;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The keys of one partition, from the replicas' own lists. A majority of the replicas is asked for each page: a write that was
- * acknowledged at a majority has reached at least one of any majority, so its key is in one of the lists. When a replica
- * cannot list, another takes its place, from the same key on.
+ * Lists the keys of a partition by merging the listings of its replicas. Each page comes from a {@link ListingQuorum}, so it includes every
+ * key that was acknowledged at level quorum. If a replica cannot list its keys, another one is asked for the same page.
  */
 final class PartitionKeys {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
-    /** A replica that takes longer than this for a page is left for the others. */
+    /** The time after which the next replica is asked. */
     private static final Duration LONGEST_PAGE = Duration.ofSeconds(2);
 
     private final KvClient client;
-    private final Ring ring;
-    private final int partition;
+    private final ReplicaListings listings;
     private final Duration timeout;
-    private final Set<String> silent;
-    private ByteString after;
-    private boolean ended;
+    /** Stores whose latest request failed. They are asked last. */
+    private final Set<String> failing = new HashSet<>();
 
-    /**
-     * @param after the last key that is done already; empty for none
-     * @param silent stores that gave no page when they were last asked: they are asked last. Kept up to date here
-     */
-    PartitionKeys(KvClient client, Ring ring, int partition, ByteString after, Duration timeout, Set<String> silent) {
+    /** @param keys in byte order; not empty unless this is the last page */
+    record Page(List<ByteString> keys, boolean last) {}
+
+    PartitionKeys(KvClient client, Duration timeout) {
         this.client = client;
-        this.ring = ring;
-        this.partition = partition;
-        this.after = after;
+        this.listings = new ReplicaListings(client);
         this.timeout = timeout;
-        this.silent = silent;
-    }
-
-    boolean hasNext() {
-        return !ended;
     }
 
     /**
-     * The next keys in byte order: all that the lists have up to where the shortest page ends.
+     * Returns the keys that follow {@code after}, up to the end of the shortest page.
      *
-     * @throws IOException when a majority could not be asked within the timeout
+     * @throws IOException if too few replicas responded within the timeout
      */
-    List<ByteString> next() throws IOException, InterruptedException {
-        List<KeysOutcome.Page> pages = majority();
-        TreeSet<ByteString> keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
-        ByteString frontier = null;
-        for (KeysOutcome.Page page : pages) {
-            keys.addAll(page.keys());
-            if (!page.last()) {
-                ByteString end = page.keys().getLast();
-                boolean shorter = frontier == null
-                        || ByteString.unsignedLexicographicalComparator().compare(end, frontier) < 0;
-                frontier = shorter ? end : frontier;
+    Page next(int partition, ByteString after) throws IOException, InterruptedException {
+        Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+        TreeSet<ByteString> keys = new TreeSet<>(order);
+        TreeSet<ByteString> ends = new TreeSet<>(order);
+        for (ListKeysResponse page : quorumPages(partition, after)) {
+            keys.addAll(page.getKeysList());
+            if (!page.getLast()) {
+                ends.add(page.getKeysList().getLast());
             }
         }
-        if (frontier == null) {
-            ended = true;
-            return List.copyOf(keys);
-        }
-        after = frontier;
-        return List.copyOf(keys.headSet(frontier, true));
+        return new Page(List.copyOf(ends.isEmpty() ? keys : keys.headSet(ends.first(), true)), ends.isEmpty());
     }
 
-    private List<KeysOutcome.Page> majority() throws IOException, InterruptedException {
-        List<Member> replicas = ring.replicas(partition).stream()
-                .sorted(Comparator.comparing((Member replica) -> silent.contains(replica.getStoreId())))
-                .toList();
-        Duration patience = timeout.compareTo(LONGEST_PAGE) < 0 ? timeout : LONGEST_PAGE;
-        int needed = replicas.size() / 2 + 1;
+    private List<ListKeysResponse> quorumPages(int partition, ByteString after)
+            throws IOException, InterruptedException {
+        ListKeysRequest request = ListKeysRequest.newBuilder()
+                .setPartition(partition)
+                .setAfter(after)
+                .build();
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            List<KeysOutcome.Page> pages = new ArrayList<>();
+            Ring ring = client.ring().orElseThrow();
+            ListingQuorum quorum = new ListingQuorum(ring, partition);
+            List<ListKeysResponse> pages = new ArrayList<>();
             List<String> failures = new ArrayList<>();
-            for (Member replica : replicas) {
-                if (pages.size() < needed) {
-                    switch (client.keys(replica.getStoreId(), partition, after, patience)) {
-                        case KeysOutcome.Page page -> {
-                            pages.add(page);
-                            silent.remove(replica.getStoreId());
-                        }
-                        case KeysOutcome.Failed(String reason, String message) -> {
-                            failures.add(replica.getName() + ": " + reason + " (" + message + ")");
-                            silent.add(replica.getStoreId());
-                        }
+            for (Member replica : failingLast(quorum.members())) {
+                switch (ask(replica, request, ring)) {
+                    case Answer.Got<ListKeysResponse>(ListKeysResponse page) -> {
+                        pages.add(page);
+                        quorum.add(replica.getStoreId(), page.getLeader());
+                        failing.remove(replica.getStoreId());
+                    }
+                    case Answer.Failed<ListKeysResponse>(String reason, String message) -> {
+                        failures.add(replica.getName() + ": " + reason + " (" + message + ")");
+                        failing.add(replica.getStoreId());
                     }
                 }
-            }
-            if (pages.size() >= needed) {
-                return pages;
+                if (quorum.isReached()) {
+                    return pages;
+                }
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException("only " + pages.size() + " of the " + needed
-                        + " replicas of partition " + partition + " that are needed could list their keys: "
-                        + String.join("; ", failures));
+                throw new IOException("only " + pages.size() + " of the "
+                        + quorum.members().size() + " replicas of partition " + partition
+                        + " could list their keys, so acknowledged keys could be missing: "
+                        + String.join("; ", failures)
+                        + "\nIf the other replicas are lost, use --consistency local to export the surviving data");
             }
             Thread.sleep(RETRY_PAUSE);
         }
+    }
+
+    private List<Member> failingLast(List<Member> replicas) {
+        return replicas.stream()
+                .sorted(Comparator.comparing((Member replica) -> failing.contains(replica.getStoreId())))
+                .toList();
+    }
+
+    /** A page counts only if its replica agrees on the partition's replicas and quorums. Earlier releases do not report that. */
+    private Answer<ListKeysResponse> ask(Member replica, ListKeysRequest request, Ring ring) {
+        Duration patience = timeout.compareTo(LONGEST_PAGE) < 0 ? timeout : LONGEST_PAGE;
+        Answer<ListKeysResponse> answer =
+                listings.page(replica.getStoreId(), request, patience).join();
+        if (answer instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)
+                && page.getChangedEpoch() != 0
+                && page.getChangedEpoch() != ring.changedEpoch(request.getPartition())) {
+            return new Answer.Failed<>(
+                    "WRONG_EPOCH", "it uses ring epoch " + page.getRingEpoch() + " instead of " + ring.epoch());
+        }
+        return answer;
     }
 }

@@ -39,12 +39,14 @@ public final class ReplicaComparison {
      * @throws IOException when too few replicas list their keys
      */
     public List<Difference> of(int partition, int most) throws IOException, InterruptedException {
-        PartitionKeys keys =
-                new PartitionKeys(client, ring, partition, ByteString.EMPTY, options.timeout(), new HashSet<>());
+        PartitionKeys keys = new PartitionKeys(client, options.timeout());
+        PartitionKeys.Page page = null;
         List<Difference> differences = new ArrayList<>();
-        while (keys.hasNext() && differences.size() < most) {
+        while ((page == null || !page.last()) && differences.size() < most) {
+            page = keys.next(
+                    partition, page == null ? ByteString.EMPTY : page.keys().getLast());
             Map<ByteString, Map<String, CompletableFuture<GetOutcome>>> asked = new LinkedHashMap<>();
-            for (ByteString key : keys.next()) {
+            for (ByteString key : page.keys()) {
                 Map<String, CompletableFuture<GetOutcome>> answers = new LinkedHashMap<>();
                 for (Member member : ring.replicas(partition)) {
                     answers.put(member.getName(), client.getFromAsync(member.getStoreId(), key, options));

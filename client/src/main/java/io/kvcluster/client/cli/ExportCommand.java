@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.bulk.ExportFile;
+import io.kvcluster.client.bulk.ExportGaps;
 import io.kvcluster.client.bulk.Exporter;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
@@ -24,8 +25,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Writes every key and its value as JSON lines, which kv import reads.",
-            "Keys are listed by a majority of each partition's replicas, values read one by one: no snapshot. What was",
-            "acknowledged at quorum before and not changed since is in it. Cut off, it goes on with --resume."
+            "An export is not a snapshot. It includes every write that was acknowledged at quorum before it started, unless",
+            "the key changed since. If it is interrupted, continue with --resume.",
+            "With --consistency local, it needs no quorum or leader: it exports what the reachable replicas store and",
+            "reports what may be missing."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ExportCommand implements Callable<Integer> {
@@ -47,7 +50,8 @@ final class ExportCommand implements Callable<Integer> {
             names = {"-c", "--consistency"},
             paramLabel = "LEVEL",
             defaultValue = "quorum",
-            description = "Of the reads. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Consistency level of the reads; local exports from surviving replicas. Default: ${DEFAULT-VALUE}.")
     private Level level;
 
     @Option(names = "--resume", description = "Goes on after an earlier export into FILE that was cut off.")
@@ -56,7 +60,7 @@ final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         try (ExportFile lines = open();
-                KvClient client = connection.open()) {
+                KvClient client = level == Level.LOCAL ? SurvivorConnection.open(connection) : connection.open()) {
             if (!client.awaitConnected(connection.timeout()) && client.ring().isEmpty()) {
                 throw new IOException(ClusterQueries.unreachable(connection, "no ring", "NO_RING"));
             }
@@ -70,12 +74,12 @@ final class ExportCommand implements Callable<Integer> {
                         e.getMessage() + "\n" + Units.count(exporter.exported()) + " keys are written"
                                 + (file.equals("-")
                                         ? ""
-                                        : "; go on with: kv export --resume " + file + " --server "
-                                                + connection.serversText()),
+                                        : "; go on with: kv export --resume " + file + " --consistency " + level.label()
+                                                + " --server " + connection.serversText()),
                         e);
             }
             report(exporter, begin);
-            return ExitCode.DONE;
+            return exporter.gaps().hasUnreadData() ? ExitCode.FAILED : ExitCode.DONE;
         }
     }
 
@@ -112,14 +116,23 @@ final class ExportCommand implements Callable<Integer> {
         ObjectNode json = Output.object().put("keys", exporter.exported()).put("bytes", exporter.bytes());
         json.put("withSiblings", exporter.withSiblings()).put("deletedOrExpired", exporter.gone());
         json.put("seconds", elapsed(begin).toMillis() / 1e3);
+        ExportGaps gaps = exporter.gaps();
+        json.put("complete", gaps.isEmpty());
+        if (!gaps.isEmpty()) {
+            gaps.writeTo(json);
+            output.complain(ExportWarnings.of(gaps));
+        }
         if (file.equals("-")) {
             output.hint(Units.count(exporter.exported()) + " keys in " + Units.duration(elapsed(begin)));
             return;
         }
         output.result(json, out -> {
             out.printf(
-                    "%s keys, %s in %s%n",
-                    Units.count(exporter.exported()), Units.bytes(exporter.bytes()), Units.duration(elapsed(begin)));
+                    "%s keys, %s in %s%s%n",
+                    Units.count(exporter.exported()),
+                    Units.bytes(exporter.bytes()),
+                    Units.duration(elapsed(begin)),
+                    gaps.isEmpty() ? "" : " (partial export)");
             if (exporter.withSiblings() > 0) {
                 out.println(Units.count(exporter.withSiblings())
                         + " keys have several values (siblings): only the newest of each is written");

@@ -1,0 +1,70 @@
+package io.kvcluster.client;
+
+import io.kvcluster.client.KvClient.Answer;
+import io.kvcluster.proto.kv.ClusterServiceGrpc;
+import io.kvcluster.proto.kv.GetNodesRequest;
+import io.kvcluster.proto.kv.GetNodesResponse;
+import io.kvcluster.proto.kv.KvServiceGrpc;
+import io.kvcluster.proto.kv.ListKeysRequest;
+import io.kvcluster.proto.kv.ListKeysResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Requests pages from individual replicas, for exports. A page from another store than the requested one is reported as a failure, because a
+ * replacement pod may have taken over a member's address. The futures never complete exceptionally.
+ */
+public final class ReplicaListings {
+    private final KvClient client;
+
+    public ReplicaListings(KvClient client) {
+        this.client = client;
+    }
+
+    /** The number of addresses that the client was configured with. */
+    public int seeds() {
+        return client.seeds();
+    }
+
+    /** The ring epoch of the node behind each configured address; 0 if that node has no ring or does not respond. */
+    public List<CompletableFuture<Long>> ringEpochsOfSeeds(Duration timeout) {
+        return IntStream.range(0, seeds())
+                .mapToObj(seed -> client.askSeed(
+                                seed,
+                                ClusterServiceGrpc.getGetNodesMethod(),
+                                GetNodesRequest.getDefaultInstance(),
+                                timeout)
+                        .thenApply(answer -> answer instanceof Answer.Got<GetNodesResponse>(GetNodesResponse nodes)
+                                ? nodes.getRingEpoch()
+                                : 0L))
+                .toList();
+    }
+
+    /** Asks a store at its own address. Earlier releases do not identify themselves in the response. */
+    public CompletableFuture<Answer<ListKeysResponse>> page(String storeId, ListKeysRequest request, Duration timeout) {
+        return client.ask(storeId, KvServiceGrpc.getListKeysMethod(), request, timeout)
+                .thenApply(answer -> verified(answer, storeId, true));
+    }
+
+    /** Asks a store through a configured address, such as a Service or a forwarded port. */
+    public CompletableFuture<Answer<ListKeysResponse>> pageThroughSeed(
+            int seed, String storeId, ListKeysRequest request, Duration timeout) {
+        return client.askSeed(seed, KvServiceGrpc.getListKeysMethod(), request, timeout)
+                .thenApply(answer -> verified(answer, storeId, false));
+    }
+
+    private Answer<ListKeysResponse> verified(Answer<ListKeysResponse> answer, String storeId, boolean ownAddress) {
+        if (!(answer instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page))) {
+            return answer;
+        }
+        client.sawRingEpoch(page.getRingEpoch());
+        if (page.getStoreId().equals(storeId)
+                || (ownAddress && page.getStoreId().isEmpty())) {
+            return answer;
+        }
+        return new Answer.Failed<>(
+                ClientReason.NODE_UNREACHABLE.name(), "another store responded instead of store " + storeId);
+    }
+}

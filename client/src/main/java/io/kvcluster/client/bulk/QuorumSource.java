@@ -1,0 +1,61 @@
+package io.kvcluster.client.bulk;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.kvcluster.client.GetOutcome;
+import io.kvcluster.client.KvClient;
+import io.kvcluster.client.RequestOptions;
+import io.kvcluster.client.records.Entry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Lists keys at a quorum of replicas and reads each value at the requested level. Fails rather than omit an acknowledged key. */
+final class QuorumSource implements ExportSource {
+    private static final int READS_IN_FLIGHT = 64;
+
+    private final KvClient client;
+    private final RequestOptions request;
+    private final PartitionKeys listing;
+
+    QuorumSource(KvClient client, RequestOptions request) {
+        this.client = client;
+        this.request = request;
+        this.listing = new PartitionKeys(client, request.timeout());
+    }
+
+    @Override
+    public void export(int partition, ByteString after, Sink sink) throws IOException, InterruptedException {
+        PartitionKeys.Page page = listing.next(partition, after);
+        while (true) {
+            for (List<ByteString> keys : Lists.partition(page.keys(), READS_IN_FLIGHT)) {
+                sink.accept(read(keys));
+            }
+            if (page.last()) {
+                return;
+            }
+            page = listing.next(partition, page.keys().getLast());
+        }
+    }
+
+    private Chunk read(List<ByteString> keys) throws IOException {
+        List<CompletableFuture<GetOutcome>> reads =
+                keys.stream().map(key -> client.getAsync(key, request)).toList();
+        List<Entry> entries = new ArrayList<>(keys.size());
+        int withSiblings = 0;
+        for (int i = 0; i < keys.size(); i++) {
+            switch (reads.get(i).join()) {
+                case GetOutcome.Found found -> {
+                    entries.add(new Entry(keys.get(i), found.value()));
+                    withSiblings += found.siblings().isEmpty() ? 0 : 1;
+                }
+                case GetOutcome.NotFound _ -> {}
+                case GetOutcome.Failed(String reason, String message, boolean _) ->
+                    throw new IOException(
+                            "key " + KeyText.of(keys.get(i)) + " could not be read: " + reason + " (" + message + ")");
+            }
+        }
+        return new Chunk(entries, keys.getLast(), withSiblings, keys.size() - entries.size(), ExportGaps.NONE);
+    }
+}
