@@ -237,6 +237,7 @@ final class SimCluster {
     void bug(String what) {
         if (broken.isEmpty()) {
             broken = Optional.of(what);
+            machines.forEach(SimMachine::traceStorage);
             trace.say("VIOLATION", () -> what);
         }
     }

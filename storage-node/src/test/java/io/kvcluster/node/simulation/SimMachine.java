@@ -15,12 +15,14 @@ import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.seams.TimedDisk;
 import io.kvcluster.node.storage.RecoveryReport;
+import io.kvcluster.node.storage.StorageReport;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.proto.admin.PartitionHealth;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -447,6 +449,18 @@ final class SimMachine {
         NodeCore core = core();
         Ring ring = ring();
         return core == null || ring == null ? PartitionHealth.getDefaultInstance() : core.moves().health(ring);
+    }
+
+    void traceStorage() {
+        NodeCore core = core();
+        if (core != null) {
+            cluster.trace.say(name, () -> {
+                StorageReport report = core.store().report();
+                return "has " + disk.freeBytes() + " bytes free, " + report.log().logBytes() + " in its log, live "
+                        + new TreeMap<>(report.liveBytes()) + ", " + report.suspectPartitions()
+                        + " suspect partition(s), " + report.compaction();
+            });
+        }
     }
 
     /** Notes what nobody tells. */
