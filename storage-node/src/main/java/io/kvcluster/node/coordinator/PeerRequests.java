@@ -143,7 +143,13 @@ final class PeerRequests {
 
             @Override
             public void refused(Refusal why) {
-                request.refuse(why);
+                if (why == Refusal.CANNOT_SAY
+                        && read.getRepair()
+                        && replica.repair().corrupt().contains(key)) {
+                    request.refuse(PeerStatus.PEER_RECORD_DAMAGED);
+                } else {
+                    request.refuse(why);
+                }
             }
         };
         if (read.getRepair() && !read.getDigestOnly()) {

@@ -16,6 +16,8 @@ public enum PeerFailure {
     NOT_A_REPLICA,
     /** The peer's copy is incomplete or in doubt. */
     CANNOT_SAY,
+    /** The record that a repair asked for fails its checksum on the peer. */
+    RECORD_DAMAGED,
     /** The partition's group decides on the key, or is taking it over. */
     OWNED,
     OVERLOADED,
@@ -47,6 +49,7 @@ public enum PeerFailure {
             case PEER_CLOCK_SKEW -> CLOCK_SKEW;
             case PEER_EXPIRED -> EXPIRED;
             case PEER_BELOW_WATERMARK -> BELOW_WATERMARK;
+            case PEER_RECORD_DAMAGED -> RECORD_DAMAGED;
             case PEER_FAILED -> FAILED;
             case PEER_CANNOT_SAY, PEER_SHUTTING_DOWN, OK, PEER_STATUS_UNSPECIFIED, UNRECOGNIZED -> CANNOT_SAY;
         };

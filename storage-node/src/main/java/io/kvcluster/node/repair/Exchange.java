@@ -300,7 +300,7 @@ final class Exchange {
             fail("a full disk refused records");
             return;
         }
-        if (repairs.unreadable() > 0) {
+        if (repairs.unreadable() > 0 || repairs.damagedThere()) {
             tookAll();
             return;
         }
@@ -346,6 +346,9 @@ final class Exchange {
     /**
      * This side, which is suspect, has all that the other holds, but could not give a record that it cannot read: that ends no doubt but
      * its own. Nothing is covered by it. A record that no other replica has is given up only by a replica that is not suspect.
+     *
+     * <p>A peer that could not read one of its own records counts as suspect: this side has met it, but lacks something that it held. Failing
+     * instead would deadlock, because that peer discards the record only after this side has stopped being suspect.
      */
     private void tookAll() {
         if (side.life() != life || side.suspect() != suspect) {
@@ -353,8 +356,9 @@ final class Exchange {
             return;
         }
         ended = true;
+        boolean peerSuspect = theirs.getSuspect() || repairs.damagedThere();
         done.accept(new End.Complete(
-                0, counts, theirs.getRepairedUpTo(), theirs.getSuspect(), repairs.repaired(), theirs.getApplied()));
+                0, counts, theirs.getRepairedUpTo(), peerSuspect, repairs.repaired(), theirs.getApplied()));
     }
 
     // --- queries, also by the descent

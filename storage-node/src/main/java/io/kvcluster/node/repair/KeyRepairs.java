@@ -53,6 +53,7 @@ final class KeyRepairs {
     /** Records that a full disk refused. The others go on, because deletes are what frees space. */
     private int refusedForSpace;
 
+    private boolean damagedThere;
     private boolean sleeping;
     private boolean over = true;
     private Runnable then = () -> {};
@@ -88,6 +89,11 @@ final class KeyRepairs {
     /** Records that a suspect side could not give, because their bytes went bad. */
     int unreadable() {
         return unreadable;
+    }
+
+    /** Whether this side, which is suspect, skipped a record that the peer cannot read. */
+    boolean damagedThere() {
+        return damagedThere;
     }
 
     /** False if a full disk refused a record: the replicas still differ. */
@@ -268,7 +274,14 @@ final class KeyRepairs {
                 PeerMessage.newBuilder().setReadRequest(request),
                 take.bytes(),
                 message -> taken(take, message.getReadAnswer()),
-                why -> refused("no answer: " + why));
+                why -> {
+                    if (suspect && why == PeerFailure.RECORD_DAMAGED) {
+                        damagedThere = true;
+                        ended();
+                    } else {
+                        refused("no answer: " + why);
+                    }
+                });
     }
 
     private void taken(Work.Take take, ReadAnswer answer) {

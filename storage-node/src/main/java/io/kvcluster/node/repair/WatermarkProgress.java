@@ -106,10 +106,11 @@ final class WatermarkProgress {
 
     /**
      * Another replica's watermark passed this one, which never took part: it was away so long, or replaced, that deletes it did
-     * not see may be collected. What it holds must not be shown before it was copied anew.
+     * not see may be collected. What it holds must not be shown before it was copied anew. A watermark that this replica reached alone or
+     * inherited has not passed it, although no exchange covers it.
      */
     boolean passedBy(long repairedUpTo) {
-        return repairedUpTo > proven && !side.suspect();
+        return repairedUpTo > Math.max(proven, Math.max(inherited, side.repairedUpTo())) && !side.suspect();
     }
 
     // --- raising

@@ -1,0 +1,74 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.consensus.GroupSettings;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Anti-entropy repair finishes, and keeps the data, when no other healthy replica can help. */
+class RepairLivenessTest {
+    private static final SimPlan.Upkeep EAGER = new SimPlan.Upkeep(200, 1_000, 3 * 3_600_000, 100);
+
+    /**
+     * The watermark of a single replica rises without exchanges. It exceeds what the first exchange covers if the joining replica has old
+     * Raft entries that it has not applied yet.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 25, 50, 75})
+    void theOnlyReplicaKeepsItsDataWhenItsPartitionMoves(int repairTickPhaseMillis) {
+        NodeSetup keepsEntries = NodeSetup.USUAL.with(GroupSettings.DEFAULT);
+        MoveScript script = new MoveScript(1, 1, 1, 1, EAGER, MoveFault.NONE, keepsEntries);
+        SimMachine first = script.cluster.machines.getFirst();
+        List<Key> keys = IntStream.range(0, SimCluster.PARTITIONS)
+                .mapToObj(script::keyOf)
+                .toList();
+        for (Key key : keys) {
+            assertThat(script.put(first, key, "kept", ConsistencyLevel.STRONG)).isInstanceOf(Outcome.Applied.class);
+        }
+        script.cluster.world.runForMillis(2_000);
+
+        script.cluster.world.runForMillis(repairTickPhaseMillis);
+        SimMachine second = new SimMachine(script.cluster, "node-1");
+        second.copies = true;
+        script.cluster.machines.add(second);
+        script.operator.want(2, 1);
+        second.boot();
+        script.heldInCopy();
+        script.cluster.world.runForMillis(2_000);
+        assertThat(first.emptied).as("the only replica discarded its data").isFalse();
+        script.operator.hold(false);
+        script.awaitSettled();
+
+        for (Key key : keys) {
+            assertThat(script.get(first, key, ConsistencyLevel.QUORUM)).containsExactly("kept");
+        }
+    }
+
+    @Test
+    void aSuspectReplicaRecoversAlthoughItsOnlyPeerHasADamagedRecord() {
+        MoveScript script = new MoveScript(2, 2, 2, 2, EAGER, MoveFault.NONE);
+        SimMachine damaged = script.cluster.machines.getFirst();
+        SimMachine emptied = script.cluster.machines.getLast();
+        List<Key> keys = IntStream.range(0, 100)
+                .mapToObj(i -> Key.of("key-" + i))
+                .filter(key -> script.ring().partitionOf(key.bytes()) == 0)
+                .toList();
+        script.put(damaged, keys.getFirst(), "destroyed", ConsistencyLevel.ALL);
+        script.put(damaged, keys.getLast(), "intact", ConsistencyLevel.ALL);
+        script.damage(damaged, "destroyed");
+        emptied.lostData = true;
+
+        script.empty(emptied, 0);
+
+        script.awaitSettled();
+        assertThat(script.get(emptied, keys.getLast(), ConsistencyLevel.ALL)).containsExactly("intact");
+        script.awaitHeld(damaged, keys.getFirst(), false);
+    }
+}
