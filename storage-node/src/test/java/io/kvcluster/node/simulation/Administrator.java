@@ -58,12 +58,13 @@ final class Administrator {
     private void confirm(List<Integer> stuck) {
         for (int partition : stuck) {
             if (!losses.mayLoseCommittedWrites(partition)) {
-                cluster.bug("partition " + partition + " asks for a forced recovery, but no committed write can be lost: "
-                        + losses);
+                cluster.bug("partition " + partition
+                        + " asks for a forced recovery, but no committed write can be lost: " + losses);
             }
         }
         if (operator.holdsReplacement() && !losses.lostTooManyStores()) {
-            cluster.bug("the replacement of lost volumes needs a forced recovery, but enough replicas survive: " + losses);
+            cluster.bug(
+                    "the replacement of lost volumes needs a forced recovery, but enough replicas survive: " + losses);
         }
         cluster.reachedIf(!stuck.isEmpty(), Mark.RECOVERY_ASKED_BY_GROUP);
         cluster.reachedIf(operator.holdsReplacement(), Mark.RECOVERY_ASKED_FOR_VOLUMES);

@@ -259,7 +259,8 @@ final class Clients {
     /** The most recent operation that failed, for the report of a run that makes no progress. */
     String lastFailure() {
         return operations.reversed().stream()
-                .filter(operation -> operation.outcome != null && !operation.answeredRead() && !operation.acknowledged())
+                .filter(operation ->
+                        operation.outcome != null && !operation.answeredRead() && !operation.acknowledged())
                 .map(SimOperation::told)
                 .findFirst()
                 .orElse("");

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 final class Disasters {
     private static final long MILLIS = 1_000_000;
     private static final int FILLER_BYTES = 6 << 10;
+    private static final int FILLER_SETTLE_MILLIS = 1_500;
     private static final int MOST_BITS = 40;
 
     private final SimCluster cluster;
@@ -38,6 +39,17 @@ final class Disasters {
         this.write = plan.write();
     }
 
+    /**
+     * Runs before the clients and the background faults. The reserve of a full disk is sized in segments, which are 32 KiB here, so large
+     * values that were still in flight when the disks shrink would exceed it several times.
+     */
+    void prepare() {
+        if (plan.disaster() == RecoveryPlan.Disaster.FULL_DISKS) {
+            writeFillers(1 + random.nextInt(3));
+            cluster.world.runForMillis(FILLER_SETTLE_MILLIS);
+        }
+    }
+
     /** Lets virtual time pass until the fault has happened. */
     void strike() {
         cluster.world.runForMillis(700 + random.nextInt(1_000));
@@ -52,10 +64,7 @@ final class Disasters {
             case LOG_DAMAGE -> damage(choose(random.nextInt(3) == 0 ? 1 : 1 + random.nextInt(nodes)));
             case VOLUME_LOSS -> loseVolumes(choose(1 + random.nextInt(nodes - 1)));
             case CUT_OFF -> cutOff(choose(random.nextInt((nodes + 1) / 2, nodes)));
-            case FULL_DISKS -> {
-                writeFillers(1 + random.nextInt(3));
-                fillDisks();
-            }
+            case FULL_DISKS -> fillDisks();
             case QUORUM_CHANGE -> changeQuorums(choose(1).getFirst());
         }
     }
@@ -84,7 +93,8 @@ final class Disasters {
 
     private void cutPower(List<SimMachine> machines) {
         List<SimMachine> running = machines.stream().filter(SimMachine::isUp).toList();
-        cluster.reachedIf(2 * running.size() < cluster.machines.size() && !running.isEmpty(), Mark.POWER_LOST_ON_MINORITY);
+        cluster.reachedIf(
+                2 * running.size() < cluster.machines.size() && !running.isEmpty(), Mark.POWER_LOST_ON_MINORITY);
         cluster.reachedIf(2 * running.size() > cluster.machines.size(), Mark.POWER_LOST_ON_MAJORITY);
         cluster.reachedIf(running.size() == cluster.machines.size() && running.size() > 1, Mark.POWER_LOST_ON_ALL);
         for (SimMachine machine : running) {

@@ -65,6 +65,7 @@ final class RecoverySimulation {
         Losses losses = new Losses(cluster, plan, ring());
         Disasters disasters = new Disasters(cluster, plan, operator, losses);
         Administrator administrator = new Administrator(cluster, operator, losses);
+        disasters.prepare();
         faults.start();
         clients.start();
         disasters.strike();
@@ -201,7 +202,8 @@ final class RecoverySimulation {
                         Key.of(key), new byte[1], new byte[0], 0, RequestContexts.of(ConsistencyLevel.ONE, deadline));
                 machine.submit(put, outcome -> {
                     if (outcome instanceof Outcome.Applied) {
-                        cluster.bug(machine.name + " was excluded and has returned, but acknowledges a write of " + key);
+                        cluster.bug(
+                                machine.name + " was excluded and has returned, but acknowledges a write of " + key);
                     }
                 });
             }

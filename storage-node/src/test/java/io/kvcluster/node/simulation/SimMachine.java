@@ -448,7 +448,9 @@ final class SimMachine {
     PartitionHealth health() {
         NodeCore core = core();
         Ring ring = ring();
-        return core == null || ring == null ? PartitionHealth.getDefaultInstance() : core.moves().health(ring);
+        return core == null || ring == null
+                ? PartitionHealth.getDefaultInstance()
+                : core.moves().health(ring);
     }
 
     void traceStorage() {
@@ -456,7 +458,8 @@ final class SimMachine {
         if (core != null) {
             cluster.trace.say(name, () -> {
                 StorageReport report = core.store().report();
-                return "has " + disk.freeBytes() + " bytes free, " + report.log().logBytes() + " in its log, live "
+                return "has " + disk.freeBytes() + " bytes free, "
+                        + report.log().logBytes() + " in its log, live "
                         + new TreeMap<>(report.liveBytes()) + ", " + report.suspectPartitions()
                         + " suspect partition(s), " + report.compaction();
             });

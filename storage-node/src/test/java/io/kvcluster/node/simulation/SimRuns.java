@@ -186,7 +186,8 @@ final class SimRuns {
     /** {@code KINDS SEEDS n [first]} runs many, {@code KIND SEED x} replays one with its trace, {@code KINDS FAULTS n} counts what is missed. */
     public static void main(String[] args) {
         if (args.length < 3) {
-            System.err.println("usage: KIND[,KIND...] SEEDS n [first] | SEED x | FAULTS n [name]; kinds: " + List.of(Kind.values()));
+            System.err.println("usage: KIND[,KIND...] SEEDS n [first] | SEED x | FAULTS n [name]; kinds: "
+                    + List.of(Kind.values()));
             System.exit(2);
         }
         List<Kind> kinds = Stream.of(args[0].split(",")).map(Kind::valueOf).toList();

@@ -59,8 +59,9 @@ final class Simulation {
 
         String describe() {
             if (plan.policy() == Policy.RECOVERY) {
-                return "seed " + plan.seed() + " FAILED (" + RecoveryPlan.of(plan.seed()).summary() + ")\n  "
-                        + violation.orElse("") + "\n  replay: make sim RECOVERY=1 SEED=" + plan.seed();
+                return "seed " + plan.seed() + " FAILED ("
+                        + RecoveryPlan.of(plan.seed()).summary() + ")\n  " + violation.orElse("")
+                        + "\n  replay: make sim RECOVERY=1 SEED=" + plan.seed();
             }
             return "seed " + plan.seed() + " FAILED (" + plan.summary() + ")\n  " + violation.orElse("")
                     + "\n  replay: make sim MOVES=" + (moves ? 1 : 0)
