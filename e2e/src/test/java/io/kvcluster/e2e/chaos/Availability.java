@@ -119,7 +119,8 @@ final class Availability {
     private static String share(long operations, long failed) {
         return operations == 0
                 ? RecoveryReport.NOT_CHECKED
-                : String.format(Locale.ROOT, "%.3f%%", Math.floorDiv((operations - failed) * 100_000, operations) / 1e3);
+                : String.format(
+                        Locale.ROOT, "%.3f%%", Math.floorDiv((operations - failed) * 100_000, operations) / 1e3);
     }
 
     private static String goal(String level, Counts counts) {

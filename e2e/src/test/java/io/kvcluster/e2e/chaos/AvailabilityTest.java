@@ -61,7 +61,8 @@ class AvailabilityTest {
         put("c0", 145, 160, Outcome.applied());
         put("c0", 200, 210, Outcome.notApplied("OVERLOADED: queue full"));
 
-        assertThat(availability().shareTable()).contains("| strong | 3 | 1 | 66.666% | 99.90%: missed | 60.000% of 5 |");
+        assertThat(availability().shareTable())
+                .contains("| strong | 3 | 1 | 66.666% | 99.90%: missed | 60.000% of 5 |");
         assertThat(availability().failureTable())
                 .contains("| strong | write, outcome unknown | `NO_ANSWER` | 1 | kill -9 (1) |")
                 .contains("| strong | write, not applied | `OVERLOADED` | 1 | no faulty node (1) |");

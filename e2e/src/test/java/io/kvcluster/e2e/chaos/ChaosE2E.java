@@ -127,7 +127,9 @@ final class ChaosE2E {
     /** The values on the replicas, which {@link Judge} compares with the histories. */
     private static Ledger ledger(ReplicaReader.Settled settled) {
         Ledger ledger = new Ledger();
-        settled.copies().forEach((key, copies) -> ledger.acknowledged(key, copies.getFirst().value()));
+        settled.copies()
+                .forEach((key, copies) ->
+                        ledger.acknowledged(key, copies.getFirst().value()));
         return ledger;
     }
 
@@ -191,7 +193,8 @@ final class ChaosE2E {
         String other = Settings.text("otherNodeImage")
                 .map(image -> " OTHER_NODE_IMAGE=" + image)
                 .orElse("");
-        List<String> properties = Stream.of("slowness", "chaos.without", "chaos.convergence", "chaos.recovery", "chaos.drills")
+        List<String> properties = Stream.of(
+                        "slowness", "chaos.without", "chaos.convergence", "chaos.recovery", "chaos.drills")
                 .flatMap(name -> Settings.text(name).map(value -> "-De2e." + name + "=" + value).stream())
                 .toList();
         String arguments = properties.isEmpty() ? "" : " E2E_ARGS=\"" + String.join(" ", properties) + "\"";

@@ -43,6 +43,7 @@ record ChaosRun(
     }
 
     ChaosRun withDrills(List<Drill.Result> results) {
-        return new ChaosRun(length, kinds, faults, populations, copies, equalAfter, digests, flaws, stuck, recovery, results);
+        return new ChaosRun(
+                length, kinds, faults, populations, copies, equalAfter, digests, flaws, stuck, recovery, results);
     }
 }

@@ -95,7 +95,8 @@ final class DrillFaults {
         String leader = cluster.status().map(KvClusterStatus::leader).orElse("");
         String preferred = health.ring().orElseThrow().primary(0).getName();
         List<String> followers = cluster.podNames().stream()
-                .filter(pod -> !kind.isSingleLeader() || !List.of(leader, preferred).contains(pod))
+                .filter(pod ->
+                        !kind.isSingleLeader() || !List.of(leader, preferred).contains(pod))
                 .toList();
         return followers.get(random.nextInt(followers.size()));
     }
@@ -108,11 +109,14 @@ final class DrillFaults {
         try (Traffic traffic = Traffic.start(cluster, plan)) {
             traffic.awaitMore(100, STEP);
             RecoveryCheck.Result recovery = powerLoss(victims);
-            HistoryJudge.linearizable().judge(traffic.stop().history()).verdicts().forEach((check, verdict) -> {
-                if (!verdict.holds()) {
-                    violations.add(new Violation(Promise.LINEARIZABLE, check + ": " + verdict));
-                }
-            });
+            HistoryJudge.linearizable()
+                    .judge(traffic.stop().history())
+                    .verdicts()
+                    .forEach((check, verdict) -> {
+                        if (!verdict.holds()) {
+                            violations.add(new Violation(Promise.LINEARIZABLE, check + ": " + verdict));
+                        }
+                    });
             return recovery;
         }
     }
@@ -136,7 +140,8 @@ final class DrillFaults {
         String marker = "value to be damaged " + batches + ".";
         sweep().put(key, marker, Level.STRONG);
         ledger.acknowledged(key.getFirst(), marker);
-        // Damage at the very end of a log looks like an interrupted write. Synced writes after the marker make it corruption.
+        // Damage at the very end of a log looks like an interrupted write. Synced writes after the marker make it
+        // corruption.
         for (int round = 0; round < 2; round++) {
             awaitEqualReplicas();
             write(Level.STRONG);
@@ -207,7 +212,9 @@ final class DrillFaults {
         write(Level.STRONG);
         write(Level.QUORUM);
         target.killNode(victim);
-        Shape wanted = kind.isSingleLeader() ? new Shape(replicas, replicas, 1, 2) : new Shape(replicas, replicas, replicas, 1);
+        Shape wanted = kind.isSingleLeader()
+                ? new Shape(replicas, replicas, 1, 2)
+                : new Shape(replicas, replicas, replicas, 1);
         cluster.patchSpec("{\"quorums\": {\"read\": %d, \"write\": %d}}".formatted(wanted.read(), wanted.write()));
         duringFault(() -> {
             sweep().await(() -> cluster.currentStatus().isPresent() ? "" : "the operator has not seen the change");
@@ -243,7 +250,8 @@ final class DrillFaults {
     /** Writes new keys, and returns them. */
     private List<String> write(Level level) {
         String batch = level.label() + "-" + batches++;
-        List<String> keys = IntStream.range(0, KEYS).mapToObj(i -> batch + "-" + i).toList();
+        List<String> keys =
+                IntStream.range(0, KEYS).mapToObj(i -> batch + "-" + i).toList();
         sweep().put(keys, batch, level);
         keys.forEach(key -> ledger.acknowledged(key, batch));
         return keys;

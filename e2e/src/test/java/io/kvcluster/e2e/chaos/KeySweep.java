@@ -56,22 +56,30 @@ final class KeySweep {
 
     /** @return the value of each key, or {@link Ledger#ABSENT} */
     Map<String, String> get(List<String> keys, Level level) {
-        return sweep("get at " + level.label(), keys, key -> client.getAsync(bytes(key), options(level))
-                .thenApply(outcome -> switch (outcome) {
-                    case GetOutcome.Found found -> new Attempt(key, found.value().toStringUtf8(), "");
+        return sweep(
+                "get at " + level.label(),
+                keys,
+                key -> client.getAsync(bytes(key), options(level)).thenApply(outcome -> switch (outcome) {
+                    case GetOutcome.Found found ->
+                        new Attempt(key, found.value().toStringUtf8(), "");
                     case GetOutcome.NotFound _ -> new Attempt(key, Ledger.ABSENT, "");
                     case GetOutcome.Failed failed -> new Attempt(key, "", failed.toString());
                 }));
     }
 
     void put(List<String> keys, String value, Level level) {
-        sweep("put at " + level.label(), keys, key -> client.putAsync(bytes(key), bytes(value), options(level))
-                .thenApply(outcome -> attempt(key, outcome)));
+        sweep(
+                "put at " + level.label(),
+                keys,
+                key -> client.putAsync(bytes(key), bytes(value), options(level))
+                        .thenApply(outcome -> attempt(key, outcome)));
     }
 
     void delete(List<String> keys, Level level) {
-        sweep("delete at " + level.label(), keys, key -> client.deleteAsync(bytes(key), options(level))
-                .thenApply(outcome -> attempt(key, outcome)));
+        sweep(
+                "delete at " + level.label(),
+                keys,
+                key -> client.deleteAsync(bytes(key), options(level)).thenApply(outcome -> attempt(key, outcome)));
     }
 
     /** Waits until the check returns an empty string. Any other string describes what is still missing. */

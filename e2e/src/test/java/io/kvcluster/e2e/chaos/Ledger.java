@@ -44,6 +44,8 @@ final class Ledger {
 
     Set<String> allowed(String key) {
         Entry entry = entries.get(key);
-        return entry.allowsAlternative() ? new HashSet<>(List.of(entry.value(), entry.alternative())) : Set.of(entry.value());
+        return entry.allowsAlternative()
+                ? new HashSet<>(List.of(entry.value(), entry.alternative()))
+                : Set.of(entry.value());
     }
 }

@@ -54,8 +54,8 @@ final class Populations implements AutoCloseable {
             String levels = Stream.concat(Stream.of(plan.level()), plan.also().stream())
                     .map(Level::label)
                     .collect(Collectors.joining(" and "));
-            populations.add(
-                    new Population(plan.prefix(), plan.level(), levels, each.stop().history(), each.newestAcknowledged()));
+            populations.add(new Population(
+                    plan.prefix(), plan.level(), levels, each.stop().history(), each.newestAcknowledged()));
         }
         return populations;
     }

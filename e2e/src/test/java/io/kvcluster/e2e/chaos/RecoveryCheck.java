@@ -83,9 +83,10 @@ final class RecoveryCheck {
         try {
             sweep.await(() -> requested ? "" : "the status has not asked for a forced recovery");
         } catch (KeySweep.Expired expired) {
-            violations.add(new Violation(
-                    Promise.RECOVERY_REQUESTED,
-                    "every replica of an acknowledged write was destroyed, but the status did not report RecoveryRequired"));
+            violations.add(
+                    new Violation(
+                            Promise.RECOVERY_REQUESTED,
+                            "every replica of an acknowledged write was destroyed, but the status did not report RecoveryRequired"));
             throw expired;
         }
     }

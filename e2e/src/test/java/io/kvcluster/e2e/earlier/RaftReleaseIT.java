@@ -70,7 +70,10 @@ final class RaftReleaseIT {
                 TrafficReport report = traffic.stop();
                 assertThat(report.acknowledged()).isGreaterThan(OPERATIONS_PER_STAGE);
                 assertThat(report.failures()).isEmpty();
-                assertThat(HistoryJudge.linearizable().judge(report.history()).verdicts().values())
+                assertThat(HistoryJudge.linearizable()
+                                .judge(report.history())
+                                .verdicts()
+                                .values())
                         .allMatch(verdict -> verdict.holds());
             }
         }
@@ -89,11 +92,13 @@ final class RaftReleaseIT {
         for (NodeClient node : members.nodes()) {
             await(node.name() + " holds every key")
                     .atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(readAll(node, "consistency=local")).isEqualTo(expected));
+                    .untilAsserted(
+                            () -> assertThat(readAll(node, "consistency=local")).isEqualTo(expected));
         }
         members.assertSound();
 
-        List<Address> seeds = members.nodes().stream().map(node -> node.address().grpc()).toList();
+        List<Address> seeds =
+                members.nodes().stream().map(node -> node.address().grpc()).toList();
         try (ReleasedClient connectedBefore = new ReleasedClient(released, seeds)) {
             assertWorks(connectedBefore, "before");
             recoverFromMemberZero();

@@ -34,7 +34,11 @@ record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
     }
 
     static Release today() {
-        return new Release("today", classPath(entry -> !TESTS.matcher(entry).matches()), KvMain::run, KvMain.class.getClassLoader());
+        return new Release(
+                "today",
+                classPath(entry -> !TESTS.matcher(entry).matches()),
+                KvMain::run,
+                KvMain.class.getClassLoader());
     }
 
     /** @param folder for its unpacked classes, which are read as long as it runs */
@@ -48,8 +52,11 @@ record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
         ClassLoader classes = new URLClassLoader(new URL[] {jar.toUri().toURL()}, new LibrariesAlone());
         Method run = classes.loadClass(KvMain.class.getName())
                 .getMethod("run", PrintWriter.class, PrintWriter.class, String[].class);
-        return new Release(commit, String.join(File.pathSeparator, path), (out, err, arguments) ->
-                (int) run.invoke(null, out, err, arguments), classes);
+        return new Release(
+                commit,
+                String.join(File.pathSeparator, path),
+                (out, err, arguments) -> (int) run.invoke(null, out, err, arguments),
+                classes);
     }
 
     private static String classPath(java.util.function.Predicate<String> entries) {

@@ -23,7 +23,10 @@ final class ReleasedClient implements AutoCloseable {
         Object addresses = Array.newInstance(address, seeds.size());
         for (int i = 0; i < seeds.size(); i++) {
             Address seed = seeds.get(i);
-            Array.set(addresses, i, address.getConstructor(String.class, int.class).newInstance(seed.host(), seed.port()));
+            Array.set(
+                    addresses,
+                    i,
+                    address.getConstructor(String.class, int.class).newInstance(seed.host(), seed.port()));
         }
         Class<?> config = released(KvClientConfig.class);
         this.client = released(KvClient.class)
@@ -33,7 +36,8 @@ final class ReleasedClient implements AutoCloseable {
 
     /** @throws AssertionError unless the write is applied */
     void put(String key, String value, Level level) throws ReflectiveOperationException {
-        Object outcome = call(client, "put", ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), options(level));
+        Object outcome =
+                call(client, "put", ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), options(level));
         if (!outcome.getClass().getSimpleName().equals("Applied")) {
             throw new AssertionError("put " + key + " at " + level.label() + ": " + outcome);
         }

@@ -77,7 +77,11 @@ final class RingOperator {
     private RingChange.NewMember newMember(int member) {
         NodeStatus status = status(member);
         return new RingChange.NewMember(
-                status.getName(), status.getStoreId(), status.getIncarnation(), Members.hostName(member), "zone-" + member);
+                status.getName(),
+                status.getStoreId(),
+                status.getIncarnation(),
+                Members.hostName(member),
+                "zone-" + member);
     }
 
     long epoch() {
@@ -86,7 +90,8 @@ final class RingOperator {
 
     /** Excludes the stores that no running member has, as a confirmed recovery does. Later steps add the new stores in their place. */
     void forceRecovery() {
-        Set<String> lost = ring.members().stream().map(Member::getStoreId).collect(Collectors.toCollection(HashSet::new));
+        Set<String> lost =
+                ring.members().stream().map(Member::getStoreId).collect(Collectors.toCollection(HashSet::new));
         for (int member = 0; member < Members.COUNT; member++) {
             RingChange.NewMember running = newMember(member);
             if (!lost.remove(running.storeId())) {

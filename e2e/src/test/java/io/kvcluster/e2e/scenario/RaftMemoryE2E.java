@@ -51,6 +51,9 @@ final class RaftMemoryE2E {
     private static final String MODE = Settings.text("memory.mode").orElse("Leaderless");
     private static final int VALUE_BYTES = 1 << 20;
     private static final int CLIENTS = 6;
+    /** The follower catches up one partition after another, so a single key can take as long as the whole phase. */
+    private static final Duration PHASE = Duration.ofMinutes(15 * Settings.slowness());
+
     private static final RequestOptions STRONG =
             RequestOptions.DEFAULT.at(Level.STRONG).within(Duration.ofSeconds(15));
 
@@ -82,7 +85,9 @@ final class RaftMemoryE2E {
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(cluster.connect());
         }
-        Ring ring = await("the ring").until(() -> clients.getFirst().ring(), found -> found.isPresent()).orElseThrow();
+        Ring ring = await("the ring")
+                .until(() -> clients.getFirst().ring(), found -> found.isPresent())
+                .orElseThrow();
         String killed = ring.primary(0).getName();
         String follower = ring.replicas(0).getLast().getName();
         List<String> first = keyForEachPartition(ring, "first");
@@ -168,7 +173,7 @@ final class RaftMemoryE2E {
 
     private void awaitWhileHealthy(String what, Callable<Boolean> condition) {
         await(what)
-                .atMost(target.patience().multipliedBy(4))
+                .atMost(PHASE)
                 .pollInterval(Duration.ofMillis(500))
                 .failFast(this::assertNoUnexpectedRestart)
                 .until(condition);
@@ -192,13 +197,19 @@ final class RaftMemoryE2E {
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .atMost(target.patience())
-                .until(() -> client.get(ByteString.copyFromUtf8(key), STRONG), got -> !(got instanceof GetOutcome.Failed));
+                .until(
+                        () -> client.get(ByteString.copyFromUtf8(key), STRONG),
+                        got -> !(got instanceof GetOutcome.Failed));
         assertValue(key, outcome);
     }
 
     private void awaitOnReplica(KvClient client, String store, String key) {
-        retry("get " + key + " from " + store, () -> assertValue(
-                key, client.getFromAsync(store, ByteString.copyFromUtf8(key), STRONG.at(Level.LOCAL)).join()));
+        retry(
+                "get " + key + " from " + store,
+                () -> assertValue(
+                        key,
+                        client.getFromAsync(store, ByteString.copyFromUtf8(key), STRONG.at(Level.LOCAL))
+                                .join()));
     }
 
     private static void assertValue(String key, GetOutcome outcome) {
@@ -209,7 +220,7 @@ final class RaftMemoryE2E {
     }
 
     private void retry(String what, Runnable assertion) {
-        await(what).pollInSameThread().pollDelay(Duration.ZERO).atMost(target.patience()).untilAsserted(assertion::run);
+        await(what).pollInSameThread().pollDelay(Duration.ZERO).atMost(PHASE).untilAsserted(assertion::run);
     }
 
     private static ByteString value(String key) {
@@ -243,16 +254,21 @@ final class RaftMemoryE2E {
     private void assertNoOutOfMemoryError() {
         Map<String, Integer> restarts = restarts();
         for (String name : cluster.podNames()) {
-            PodResource pod = target.client().pods().inNamespace(target.namespace()).withName(name);
-            String log = pod.getLog() + (restarts.containsKey(name) ? pod.terminated().getLog() : "");
+            PodResource pod =
+                    target.client().pods().inNamespace(target.namespace()).withName(name);
+            String log = pod.getLog()
+                    + (restarts.containsKey(name) ? pod.terminated().getLog() : "");
             assertThat(log).as("the log of %s", name).isNotBlank();
-            assertThat(log.lines().filter(line -> line.contains("OutOfMemoryError") || line.contains("OutOfDirectMemoryError")))
+            assertThat(log.lines()
+                            .filter(line ->
+                                    line.contains("OutOfMemoryError") || line.contains("OutOfDirectMemoryError")))
                     .as("the log of %s", name)
                     .isEmpty();
         }
     }
 
     private static void progress(String what, long startNanos) {
-        System.out.println("raft-memory " + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s: " + what);
+        System.out.println("raft-memory "
+                + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s: " + what);
     }
 }

@@ -40,7 +40,8 @@ record DataDirectory(Path path) {
         try {
             FileDisk disk = new FileDisk(path);
             ObjectNode session = SmallFile.read(disk, SESSION, ObjectNode.class).orElseThrow();
-            SmallFile.write(disk, SESSION, session.put("bootId", UUID.randomUUID().toString()));
+            SmallFile.write(
+                    disk, SESSION, session.put("bootId", UUID.randomUUID().toString()));
         } catch (IOException | StoreException e) {
             throw new IllegalStateException("failed to change the boot ID in " + path, e);
         }

@@ -59,7 +59,8 @@ public final class Experiment {
 
     /** Before {@link #start}. */
     public Disk disk(Disk disk) {
-        PowerLossDisk powered = new PowerLossDisk(disk, () -> inForce.faults().powerCuts().isPresent());
+        PowerLossDisk powered =
+                new PowerLossDisk(disk, () -> inForce.faults().powerCuts().isPresent());
         disks.add(powered);
         return new FullDisk(powered, () -> inForce.faults());
     }

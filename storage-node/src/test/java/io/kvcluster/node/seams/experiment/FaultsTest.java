@@ -29,7 +29,13 @@ class FaultsTest {
                 """);
         assertThat(faults)
                 .isEqualTo(new Faults(
-                        -1500, 200, Faults.Cut.TO, 80, Set.of("127.0.0.1", "127.0.0.2"), OptionalLong.of(0), OptionalLong.of(2)));
+                        -1500,
+                        200,
+                        Faults.Cut.TO,
+                        80,
+                        Set.of("127.0.0.1", "127.0.0.2"),
+                        OptionalLong.of(0),
+                        OptionalLong.of(2)));
         assertThat(faults.losesTo("127.0.0.2")).isTrue();
         assertThat(faults.losesFrom("127.0.0.2")).isFalse();
         assertThat(faults.losesTo("127.0.0.3")).isFalse();
