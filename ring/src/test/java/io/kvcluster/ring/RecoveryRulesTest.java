@@ -24,8 +24,10 @@ class RecoveryRulesTest {
 
     @Test
     void anInvalidRecordIsRefused() {
-        assertRefused(table -> table.getRecoveryBuilder().setEpoch(3), "recovery.epoch is 3, but must be in 2..epoch (2)");
-        assertRefused(table -> table.getRecoveryBuilder().setEpoch(0), "recovery.epoch is 0, but must be in 2..epoch (2)");
+        assertRefused(
+                table -> table.getRecoveryBuilder().setEpoch(3), "recovery.epoch is 3, but must be in 2..epoch (2)");
+        assertRefused(
+                table -> table.getRecoveryBuilder().setEpoch(0), "recovery.epoch is 0, but must be in 2..epoch (2)");
         assertRefused(
                 table -> table.getRecoveryBuilder().addExcludedStores("x"),
                 "recovery.excludedStores[2] is x, but must be 16 lower-case hex digits");
@@ -49,8 +51,10 @@ class RecoveryRulesTest {
         assertThat(judge(RingTable.Builder::clearRecovery)).isInstanceOf(EpochRule.Incompatible.class);
         assertThat(judge(table -> table.getRecoveryBuilder().clearExcludedStores()))
                 .isInstanceOf(EpochRule.Incompatible.class);
-        assertThat(judge(table ->
-                        table.getRecoveryBuilder().setEpoch(3).clearExcludedStores().addExcludedStores(THIRD)))
+        assertThat(judge(table -> table.getRecoveryBuilder()
+                        .setEpoch(3)
+                        .clearExcludedStores()
+                        .addExcludedStores(THIRD)))
                 .isEqualTo(new EpochRule.Incompatible(
                         "store " + SECOND + " is no longer excluded, but an exclusion is permanent"));
     }

@@ -46,7 +46,10 @@ final class MajorityLostE2E {
         cluster.annotate("kvcluster.io/force-recovery", Long.toString(epoch(cluster)));
 
         assertRebuilt(cluster);
-        assertThat(cluster.events("ForcedRecovery")).singleElement().asString().contains("Surviving members: majority-2");
+        assertThat(cluster.events("ForcedRecovery"))
+                .singleElement()
+                .asString()
+                .contains("Surviving members: majority-2");
         assertRingIsReadableByEarlierClients(cluster);
         cluster.delete();
     }
@@ -130,7 +133,9 @@ final class MajorityLostE2E {
             await(node.name() + " has every key")
                     .atMost(target.patience())
                     .until(() -> node.get(DELETED, "consistency=local").status() == 404
-                            && KEYS.stream().allMatch(key -> node.get(key, "consistency=local").status() == 200));
+                            && KEYS.stream()
+                                    .allMatch(key ->
+                                            node.get(key, "consistency=local").status() == 200));
         }
         return cluster;
     }
@@ -139,7 +144,9 @@ final class MajorityLostE2E {
     private Blocker loseAllButTheLast(Cluster cluster) {
         long before = epoch(cluster);
         LostVolumes.lose(cluster, cluster.podNames().subList(0, 2));
-        cluster.awaitStatus("offering a recovery", _ -> blocker(cluster, "RecoveryAvailable").isPresent());
+        cluster.awaitStatus(
+                "offering a recovery",
+                _ -> blocker(cluster, "RecoveryAvailable").isPresent());
         assertThat(cluster.has("Available", "False")).isTrue();
         assertThat(epoch(cluster)).isEqualTo(before);
         return blocker(cluster, "RecoveryAvailable").orElseThrow();
@@ -150,7 +157,8 @@ final class MajorityLostE2E {
         for (String key : KEYS) {
             assertThat(succeed(cluster, node -> node.get(key, STRONG)).value()).isEqualTo(key);
             succeed(cluster, node -> node.put(key, "again", STRONG));
-            assertThat(succeed(cluster, node -> node.get(key, "consistency=all")).value())
+            assertThat(succeed(cluster, node -> node.get(key, "consistency=all"))
+                            .value())
                     .isEqualTo("again");
         }
         assertThat(cluster.nodes()).anyMatch(node -> node.get(DELETED, STRONG).status() == 404);
@@ -162,7 +170,9 @@ final class MajorityLostE2E {
         assertThat(ring(node.ask("/ring")).table().hasRecovery()).isFalse();
         assertThat(ring(node.ask("/ring?include=recovery")).recoveryEpoch()).isEqualTo(2);
         try (KvClient client = cluster.connect()) {
-            await("the client accepts the ring").atMost(target.patience()).until(() -> client.ring().isPresent());
+            await("the client accepts the ring")
+                    .atMost(target.patience())
+                    .until(() -> client.ring().isPresent());
             assertThat(client.ring().orElseThrow().table().hasRecovery()).isFalse();
         }
     }

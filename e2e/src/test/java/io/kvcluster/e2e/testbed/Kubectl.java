@@ -62,7 +62,8 @@ public final class Kubectl {
         command.addAll(List.of(arguments));
         command.addAll(List.of("--kubeconfig", kubeconfig.toString(), "--namespace", namespace));
         ProcessBuilder plugin = new ProcessBuilder(command);
-        String folders = Path.of("../bin").toAbsolutePath() + File.pathSeparator
+        String folders = Path.of("../bin").toAbsolutePath()
+                + File.pathSeparator
                 + Path.of(program).toAbsolutePath().resolveSibling("");
         plugin.environment().merge("PATH", folders, (path, first) -> first + File.pathSeparator + path);
         return end("", plugin);

@@ -27,7 +27,10 @@ final class LostStores {
                         && world.hasLostStore(member)
                         && !ReplacedStores.isReplaceable(world, member)) {
                     waits.add(new Wait(
-                            Check.STORE_LOST, "Pod/" + member.getName(), why(world, ring, member), remedy(member) + "; " + RecoveryRequest.hint(world)));
+                            Check.STORE_LOST,
+                            "Pod/" + member.getName(),
+                            why(world, ring, member),
+                            remedy(member) + "; " + RecoveryRequest.hint(world)));
                 }
             }
         }

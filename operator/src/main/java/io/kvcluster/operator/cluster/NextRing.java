@@ -53,7 +53,8 @@ final class NextRing {
         return moves.progress();
     }
 
-    private static Optional<Step.AdvanceRing> next(Observation world, Ring ring, RingMoves.Decision moves, List<Wait> waits) {
+    private static Optional<Step.AdvanceRing> next(
+            Observation world, Ring ring, RingMoves.Decision moves, List<Wait> waits) {
         Defaults wanted = defaults(world, ring, waits);
         // a ring with a single leader has no siblings, so the leader goes first
         boolean later = ring.table().getMode() == Mode.SINGLE_LEADER
@@ -104,7 +105,8 @@ final class NextRing {
                 : wanted;
     }
 
-    private static Optional<Step.AdvanceRing> ofOtherDefaults(Observation world, Ring ring, Defaults wanted, List<Wait> waits) {
+    private static Optional<Step.AdvanceRing> ofOtherDefaults(
+            Observation world, Ring ring, Defaults wanted, List<Wait> waits) {
         return switch (RingChange.next(ring, table -> table.setDefaults(wanted))) {
             case RingCheck.Valid(Ring next) ->
                 Optional.of(new Step.AdvanceRing(next, difference(ring.defaults(), wanted), false));
@@ -122,9 +124,11 @@ final class NextRing {
     /** Members whose disks are gone, in this ring or the next, will never report and do not count. */
     private static Optional<Wait> minority(Observation world, Ring ring, Ring next) {
         List<Member> voters = ring.members().stream()
-                .filter(member -> !next.member(member.getStoreId()).orElse(member).getDiskGone())
+                .filter(member ->
+                        !next.member(member.getStoreId()).orElse(member).getDiskGone())
                 .toList();
-        long told = voters.stream().filter(member -> usesIt(world, ring, member)).count();
+        long told =
+                voters.stream().filter(member -> usesIt(world, ring, member)).count();
         return voters.isEmpty() || 2 * told > voters.size()
                 ? Optional.empty()
                 : Optional.of(new Wait(

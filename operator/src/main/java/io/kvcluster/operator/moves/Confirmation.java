@@ -16,7 +16,8 @@ record Confirmation(long epoch, List<String> members) {
     private static final Pattern FORM = Pattern.compile("([0-9]{1,16})(?::([-a-z0-9,]+))?");
 
     static Confirmation of(long epoch, List<Member> lost) {
-        return new Confirmation(epoch, lost.stream().map(Member::getName).sorted().toList());
+        return new Confirmation(
+                epoch, lost.stream().map(Member::getName).sorted().toList());
     }
 
     static Optional<Confirmation> parse(String value) {

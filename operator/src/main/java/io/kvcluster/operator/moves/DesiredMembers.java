@@ -158,8 +158,8 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
                 Check.EXCLUDED_STORE,
                 "Pod/" + pod,
                 pod + " has store " + storeId + ", which a forced recovery excluded. It serves nothing and cannot join",
-                "delete its volume and the pod, which discards that store's data: kubectl delete pvc " + Names.claim(pod)
-                        + namespace + " --wait=false && kubectl delete pod " + pod + namespace);
+                "delete its volume and the pod, which discards that store's data: kubectl delete pvc "
+                        + Names.claim(pod) + namespace + " --wait=false && kubectl delete pod " + pod + namespace);
     }
 
     /** A store that was a member before joins as a new one, when it holds no data of its earlier life. */

@@ -88,7 +88,7 @@ final class DownMembers {
                         + remaining(ring, member) + " members for "
                         + world.spec().replicationFactor() + " copies: nobody can take its place",
                 "it comes back; or raise spec.replicas, so that others take over what it holds; "
- + RecoveryRequest.hint(world));
+                        + RecoveryRequest.hint(world));
     }
 
     private static boolean isOverdue(Observation world, Member member) {

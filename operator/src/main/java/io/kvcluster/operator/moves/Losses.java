@@ -71,7 +71,8 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
             return false;
         }
         if (lost().isEmpty()) {
-            return health(world).values().stream().anyMatch(health -> !health.leaderless().isEmpty())
+            return health(world).values().stream()
+                            .anyMatch(health -> !health.leaderless().isEmpty())
                     && required.getAsBoolean();
         }
         return ForcedRecovery.blocksReplacement(ring, lostStores())
@@ -104,7 +105,8 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
     List<Member> outdated(Observation world) {
         return survivors.stream()
                 .filter(member -> world.report(member)
-                        .filter(report -> report.ringEpoch() > 0 && report.health().isEmpty())
+                        .filter(report ->
+                                report.ringEpoch() > 0 && report.health().isEmpty())
                         .isPresent())
                 .toList();
     }

@@ -44,11 +44,13 @@ final class MoveSupport {
 
     /** A deleted pod is recreated from its StatefulSet's template. */
     private static List<String> imagesOf(Observation world, String name) {
-        return world.pod(name).map(pod -> images(pod.pod().getSpec())).orElseGet(() -> world.statefulSets().stream()
-                .filter(set -> Names.isPodOf(name, set.getMetadata().getName()))
-                .findFirst()
-                .map(set -> images(set.getSpec().getTemplate().getSpec()))
-                .orElse(List.of()));
+        return world.pod(name)
+                .map(pod -> images(pod.pod().getSpec()))
+                .orElseGet(() -> world.statefulSets().stream()
+                        .filter(set -> Names.isPodOf(name, set.getMetadata().getName()))
+                        .findFirst()
+                        .map(set -> images(set.getSpec().getTemplate().getSpec()))
+                        .orElse(List.of()));
     }
 
     /** Only the node's container: admission may add sidecars to pods. */

@@ -44,7 +44,8 @@ public final class PodRemoval {
             Optional<String> excluded = world.pod(pod)
                     .flatMap(PodView::report)
                     .map(NodeReport::storeId)
-                    .filter(store -> world.ring().filter(ring -> ring.isExcluded(store)).isPresent());
+                    .filter(store ->
+                            world.ring().filter(ring -> ring.isExcluded(store)).isPresent());
             if (excluded.isPresent()) {
                 return new Held(DesiredMembers.excluded(world, pod, excluded.get()));
             }

@@ -82,7 +82,8 @@ public final class RecoveryRequest {
                 annotation,
                 summary(),
                 "restore the missing members if you can. To accept the loss instead, run " + command(world)
-                        + ", or: kubectl annotate --overwrite kvc " + world.key().name() + " -n "
+                        + ", or: kubectl annotate --overwrite kvc "
+                        + world.key().name() + " -n "
                         + world.key().namespace() + " " + annotation));
     }
 
@@ -153,11 +154,13 @@ public final class RecoveryRequest {
     private Decision whileUndecided(String value) {
         String names = RecoveryText.names(losses.undecided());
         boolean connecting = losses.undecided().stream()
-                .allMatch(member -> world.pod(member.getName()).filter(PodView::isUndecided).isPresent());
+                .allMatch(member ->
+                        world.pod(member.getName()).filter(PodView::isUndecided).isPresent());
         if (DownMembers.hasListened(world) && !connecting) {
             return refuse(
                     value,
-                    "these members are neither serving nor unreachable for " + Losses.SILENCE.toSeconds() + "s: " + names);
+                    "these members are neither serving nor unreachable for " + Losses.SILENCE.toSeconds() + "s: "
+                            + names);
         }
         warn(
                 Check.RECOVERY_HELD,
@@ -176,7 +179,7 @@ public final class RecoveryRequest {
     }
 
     private String removal() {
-        return "kubectl annotate kvc " + world.key().name() + " -n " + world.key().namespace() + " "
-                + Labels.FORCE_RECOVERY + "-";
+        return "kubectl annotate kvc " + world.key().name() + " -n "
+                + world.key().namespace() + " " + Labels.FORCE_RECOVERY + "-";
     }
 }

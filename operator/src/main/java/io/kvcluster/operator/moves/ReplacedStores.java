@@ -74,7 +74,8 @@ public final class ReplacedStores {
                 member.getName() + " lost store " + member.getStoreId()
                         + " and may have been the leader. With quorums.write 1, acknowledged writes may exist only on that store,"
                         + " so it is not replaced automatically",
-                "restore its volume; or accept the loss with kubectl kv recover " + world.key().name()
+                "restore its volume; or accept the loss with kubectl kv recover "
+                        + world.key().name()
                         + ", or with kubectl annotate kvc " + world.key().name() + " " + Labels.REPLACE_STORE + "="
                         + member.getStoreId()));
         return true;

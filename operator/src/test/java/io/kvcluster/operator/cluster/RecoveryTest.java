@@ -43,7 +43,12 @@ class RecoveryTest {
 
             assertRebuilt(stage, 2);
             assertThat(stage.done).anyMatch(step -> step.startsWith("forces a recovery with the ring of epoch 2"));
-            assertThat(stage.world.observe().ringMap().orElseThrow().getMetadata().getAnnotations())
+            assertThat(stage.world
+                            .observe()
+                            .ringMap()
+                            .orElseThrow()
+                            .getMetadata()
+                            .getAnnotations())
                     .as("a recovery does not use up the hourly limit")
                     .doesNotContainKey(Labels.GIVEN_UP);
         }
@@ -52,7 +57,8 @@ class RecoveryTest {
     @Test
     void anOperatorThatDiesAtAnyPointFinishesTheRebuild() {
         for (int writes = 0; ; writes++) {
-            Stage stage = current(THREE).losesClaim("demo-1").losesData("demo-2").run();
+            Stage stage =
+                    current(THREE).losesClaim("demo-1").losesData("demo-2").run();
             try {
                 confirm(stage.diesAfter(writes), "1");
                 assertThat(writes).isGreaterThan(8);
@@ -101,7 +107,8 @@ class RecoveryTest {
         confirm(stage, "1:demo-1,demo-2").heard("demo-1", "demo-2").run();
 
         assertThat(stage.ring().epoch()).isEqualTo(2);
-        assertThat(stage.world.observe().pod("demo-1").orElseThrow().ringEpoch()).isEqualTo(2);
+        assertThat(stage.world.observe().pod("demo-1").orElseThrow().ringEpoch())
+                .isEqualTo(2);
         assertThat(blocker(stage, "ExcludedStore").remedy()).contains("kubectl delete pvc data-demo-1 -n ns");
         assertRebuilt(stage.losesClaim("demo-1").losesClaim("demo-2").run(), 2);
     }
@@ -190,7 +197,8 @@ class RecoveryTest {
             Stage stage = current(WRITE_ONE);
             String store = stage.storeOf("demo-0");
             assertThat(stage.losesClaim("demo-0").run().ring().epoch()).isEqualTo(1);
-            assertThat(blocker(stage, "OnlyCopyLost").remedy()).contains("kubectl kv recover", "replace-store=" + store);
+            assertThat(blocker(stage, "OnlyCopyLost").remedy())
+                    .contains("kubectl kv recover", "replace-store=" + store);
 
             stage.world.annotate(recover ? Labels.FORCE_RECOVERY : Labels.REPLACE_STORE, recover ? "1" : store);
 
@@ -221,14 +229,16 @@ class RecoveryTest {
     }
 
     private static void image(Stage stage, String pod, String image) {
-        stage.world.pod(pod, old -> new PodBuilder(old)
-                .withNewSpec()
-                .addNewContainer()
-                .withName(Names.CONTAINER)
-                .withImage(image)
-                .endContainer()
-                .endSpec()
-                .build());
+        stage.world.pod(
+                pod,
+                old -> new PodBuilder(old)
+                        .withNewSpec()
+                        .addNewContainer()
+                        .withName(Names.CONTAINER)
+                        .withImage(image)
+                        .endContainer()
+                        .endSpec()
+                        .build());
     }
 
     /** The pod was recreated and cannot start, so the operator has no report from its store. */

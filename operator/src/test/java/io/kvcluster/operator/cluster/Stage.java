@@ -444,7 +444,8 @@ final class Stage {
         for (int p = 0; p < next.partitions(); p++) {
             int partition = p;
             if (before.holders(p).stream().allMatch(Member::getDiskGone)) {
-                next.replicas(p).forEach(member -> stores.get(member.getStoreId()).holds.add(partition));
+                next.replicas(p)
+                        .forEach(member -> stores.get(member.getStoreId()).holds.add(partition));
                 restartedEmptyAt = next.epoch();
             }
             assertThat(next.readers(p))
@@ -608,7 +609,9 @@ final class Stage {
                 told.clusterId = ring.clusterId();
                 told.epoch = ring.epoch();
                 told.hash = ring.hash();
-                told.phase = ring.member(store.id).isPresent() && !ring.isExcluded(store.id) ? Phase.SERVING : Phase.WAITING_FOR_RING;
+                told.phase = ring.member(store.id).isPresent() && !ring.isExcluded(store.id)
+                        ? Phase.SERVING
+                        : Phase.WAITING_FOR_RING;
                 told.copies = copies(ring, store);
                 told.holds(ring.partitionsOf(store.id).size(), store.holds.size());
             }

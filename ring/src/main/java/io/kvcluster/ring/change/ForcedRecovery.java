@@ -46,9 +46,10 @@ public final class ForcedRecovery {
         Predicate<Member> survives = member -> !member.getDiskGone() && !lost.contains(member.getStoreId());
         return ring.members().stream()
                 .filter(member -> !member.getDiskGone() && lost.contains(member.getStoreId()))
-                .anyMatch(member -> Brakes.minority(ring.members(), survives, true).isPresent()
-                        || Brakes.tooFewReplicas(ring, member, survives).isPresent()
-                        || blocksOtherReplacement(ring, member));
+                .anyMatch(member ->
+                        Brakes.minority(ring.members(), survives, true).isPresent()
+                                || Brakes.tooFewReplicas(ring, member, survives).isPresent()
+                                || blocksOtherReplacement(ring, member));
     }
 
     /** The member waits for another replacement, which in turn waits for the member to receive its partitions. */

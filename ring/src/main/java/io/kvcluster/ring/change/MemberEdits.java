@@ -101,8 +101,8 @@ final class MemberEdits {
 
     private void join(RingChange.NewMember pod) {
         if (ring.isExcluded(pod.storeId())) {
-            draft.wait(new MemberWait(
-                    pod.name(), "cannot join: a forced recovery excluded its store " + pod.storeId()));
+            draft.wait(
+                    new MemberWait(pod.name(), "cannot join: a forced recovery excluded its store " + pod.storeId()));
             return;
         }
         if (ring.member(pod.storeId()).isPresent()) {

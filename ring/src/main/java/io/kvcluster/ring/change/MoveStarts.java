@@ -86,7 +86,8 @@ final class MoveStarts {
         boolean orphaned = members(now.getReplicasList()).stream().allMatch(Member::getDiskGone);
         Move.Builder move = target.move(partition);
         Optional<String> obstacle = absentReceiver(now.getReplicasList(), to)
-                .or(() -> QuorumChange.obstacle(now, members(now.getReplicasList()), move.build(), members(to), reports))
+                .or(() ->
+                        QuorumChange.obstacle(now, members(now.getReplicasList()), move.build(), members(to), reports))
                 .or(() -> orphaned ? Optional.empty() : copyObstacle(partition, now.getReplicasList(), to));
         if (obstacle.isPresent()) {
             draft.wait(new RingMachine.PartitionWait(partition, obstacle.get()));
@@ -139,7 +140,8 @@ final class MoveStarts {
         long survivors = from.stream()
                 .filter(index -> !draft.member(index).getDiskGone())
                 .count();
-        // A suspect partition elsewhere on a survivor must not delay a rebuild. The copy proof still waits for this partition's repair.
+        // A suspect partition elsewhere on a survivor must not delay a rebuild. The copy proof still waits for this
+        // partition's repair.
         boolean rebuild = members(from).stream().anyMatch(member -> ring.isExcluded(member.getStoreId()));
         long sound = members(from).stream()
                 .filter(member -> rebuild ? reports.live(member) : reports.sound(member))

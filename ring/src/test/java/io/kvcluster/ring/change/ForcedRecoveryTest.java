@@ -54,14 +54,18 @@ class ForcedRecoveryTest {
     void onlyALossThatTheBrakesHoldForGoodBlocksTheReplacement() {
         Stores three = Stores.of(3, 0, THREE);
         assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of())).isFalse();
-        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(Stores.id(1)))).isFalse();
-        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(Stores.id(1), Stores.id(2)))).isTrue();
-        assertThat(ForcedRecovery.blocksReplacement(Stores.of(5, 0, 1, 1, 1).ring, Set.of(Stores.id(1)))).isTrue();
+        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(Stores.id(1))))
+                .isFalse();
+        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(Stores.id(1), Stores.id(2))))
+                .isTrue();
+        assertThat(ForcedRecovery.blocksReplacement(Stores.of(5, 0, 1, 1, 1).ring, Set.of(Stores.id(1))))
+                .isTrue();
 
         recover(three, 1, 2);
         three.step(THREE.joining(List.of(Stores.pod(1, 11, 0), Stores.pod(2, 12, 0))));
         assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of())).isFalse();
-        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(Stores.id(11)))).isTrue();
+        assertThat(ForcedRecovery.blocksReplacement(three.ring, Set.of(Stores.id(11))))
+                .isTrue();
     }
 
     @Test

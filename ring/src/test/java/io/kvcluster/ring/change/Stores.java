@@ -37,7 +37,15 @@ final class Stores {
 
     static Stores of(int members, int zones, Wanted wanted) {
         RingChange.Result made = RingChange.first(new RingChange.First(
-                "demo", Rings.CLUSTER_ID, pods(0, members, zones), wanted.replicationFactor(), wanted.read(), wanted.write(), 16, Rings.defaults(), wanted.singleLeader()));
+                "demo",
+                Rings.CLUSTER_ID,
+                pods(0, members, zones),
+                wanted.replicationFactor(),
+                wanted.read(),
+                wanted.write(),
+                16,
+                Rings.defaults(),
+                wanted.singleLeader()));
         return new Stores(((RingChange.Made) made).ring());
     }
 

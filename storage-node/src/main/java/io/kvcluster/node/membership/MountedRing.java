@@ -43,7 +43,8 @@ public final class MountedRing {
         try {
             return source.read()
                     .map(RingJson::read)
-                    .flatMap(check -> check instanceof RingCheck.Valid(Ring ring) ? Optional.of(ring) : Optional.empty());
+                    .flatMap(check ->
+                            check instanceof RingCheck.Valid(Ring ring) ? Optional.of(ring) : Optional.empty());
         } catch (IOException _) {
             return Optional.empty();
         }

@@ -29,7 +29,8 @@ final class Refusals {
 
     private static final Failure FORWARD_EXCLUDED = Failure.newBuilder()
             .setReason(Reason.WRONG_EPOCH)
-            .setMessage("a forced recovery excluded the node that received the request, or the replica to which it forwarded it")
+            .setMessage(
+                    "a forced recovery excluded the node that received the request, or the replica to which it forwarded it")
             .setNotApplied(true)
             .setRetryable(true)
             .build();

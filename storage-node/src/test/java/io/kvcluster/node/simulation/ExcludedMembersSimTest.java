@@ -67,7 +67,8 @@ class ExcludedMembersSimTest {
         script.await(
                 "the cluster is rebuilt",
                 () -> script.operator.settled()
-                        && script.ring().members().stream().allMatch(member -> member.getState() == MemberState.NORMAL));
+                        && script.ring().members().stream()
+                                .allMatch(member -> member.getState() == MemberState.NORMAL));
         assertThat(script.get(survivor, DELETED, level)).containsExactly("before");
         assertThat(script.delete(survivor, DELETED, level)).isInstanceOf(Outcome.Applied.class);
         write(lost.getFirst(), DELETED, "outside, after the delete", level);
@@ -117,7 +118,8 @@ class ExcludedMembersSimTest {
         List<SimMachine> side = lost.contains(first) ? lost : List.copyOf(script.cluster.machines);
         script.await(
                 key + " is written",
-                () -> side.stream().anyMatch(machine -> script.put(machine, key, value, level) instanceof Outcome.Applied));
+                () -> side.stream()
+                        .anyMatch(machine -> script.put(machine, key, value, level) instanceof Outcome.Applied));
     }
 
     private void assertServesNothing(SimMachine machine) {
@@ -126,7 +128,8 @@ class ExcludedMembersSimTest {
                     .allSatisfy(outcome -> assertThat(outcome)
                             .isInstanceOfSatisfying(
                                     Outcome.NotApplied.class,
-                                    refused -> assertThat(refused.message()).contains("a forced recovery excluded store")));
+                                    refused -> assertThat(refused.message())
+                                            .contains("a forced recovery excluded store")));
         }
     }
 

@@ -39,7 +39,8 @@ class RebuildSimTest {
         script.operator.want(4, 3, 2, 2);
         MoveScript.Held move = script.heldWithAllCopied();
         write(script, move.key(), "before");
-        script.cluster.world.runForMillis(2_000); // the joining replica does not vote, so it receives the entry after the commit
+        script.cluster.world.runForMillis(
+                2_000); // the joining replica does not vote, so it receives the entry after the commit
 
         recover(script, move.old());
 
@@ -76,7 +77,8 @@ class RebuildSimTest {
         script.operator.hold(false);
         script.await(
                 "the lost stores have left the ring",
-                () -> stores.stream().allMatch(store -> script.ring().member(store).isEmpty()));
+                () -> stores.stream()
+                        .allMatch(store -> script.ring().member(store).isEmpty()));
         script.awaitSettled();
     }
 

@@ -72,8 +72,7 @@ final class HttpCluster {
 
     /** The canonical text, of which the ring carries the hash. */
     HttpAnswer ring(HttpCall call) {
-        String include =
-                call.query().read(List.of(INCLUDE)).text(INCLUDE).orElse("");
+        String include = call.query().read(List.of(INCLUDE)).text(INCLUDE).orElse("");
         call.body().refuseAny("GET");
         if (!include.isEmpty() && !include.equals(RECOVERY)) {
             throw new InvalidRequest(
@@ -81,7 +80,8 @@ final class HttpCluster {
                             INCLUDE,
                             InvalidRequest.shorten(include),
                             RECOVERY,
-                            "query parameter 'include' is '" + InvalidRequest.shorten(include) + "', but must be recovery")
+                            "query parameter 'include' is '" + InvalidRequest.shorten(include)
+                                    + "', but must be recovery")
                     .refused();
         }
         return cluster.ring()
