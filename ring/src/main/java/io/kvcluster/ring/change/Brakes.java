@@ -24,9 +24,20 @@ final class Brakes {
         List<Member> members = draft.members();
         return minority(members, reports::live, diskGone)
                 .or(() -> otherReplacement(members, member)
+                        .filter(other -> !diskGone || !replacesTogether(draft.ring(), member, other, reports))
                         .map(other -> "is not given up: " + other.getName()
                                 + ", of another fault domain, is being replaced; one at a time"))
                 .or(() -> tooFewReplicas(draft.ring(), member, reports::sound));
+    }
+
+    /**
+     * Two lost replicas of one partition need not take turns if enough sound replicas remain. The first replacement may need the second
+     * member for its quorums, and would then never finish.
+     */
+    private static boolean replacesTogether(Ring ring, Member member, Member other, Reports reports) {
+        boolean share = ring.partitionsOf(member.getStoreId()).stream()
+                .anyMatch(p -> ring.isReplica(p, member.getStoreId()) && ring.isReplica(p, other.getStoreId()));
+        return share && tooFewReplicas(ring, member, reports::sound).isEmpty();
     }
 
     static Optional<String> minority(List<Member> members, Predicate<Member> isLive, boolean diskGone) {

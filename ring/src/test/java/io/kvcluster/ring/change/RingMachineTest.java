@@ -387,6 +387,16 @@ class RingMachineTest {
     }
 
     @Test
+    void twoLostVolumesOfFiveAreReplacedAlthoughEachReplacementNeedsTheOther() {
+        Wanted wanted = Wanted.of(5, 1, 5);
+        Stores stores = Stores.of(5, 0, wanted).down(3).down(4);
+
+        assertThat(stores.run(wanted.replacing(Map.of(Stores.id(3), true, Stores.id(4), true))
+                        .joining(List.of(Stores.pod(3, 8, 0), Stores.pod(4, 9, 0)))))
+                .isEqualTo(new RingMachine.Settled());
+    }
+
+    @Test
     void aClusterOfTwoReplacesOneLostVolumeButNotAnUnreachableMember() {
         Stores stores = Stores.of(2, 0, 2, 1, 1);
         Wanted led = Wanted.of(2, 1, 1).ledByOne(true);
