@@ -18,6 +18,7 @@ final class Disasters {
     private static final long MILLIS = 1_000_000;
     private static final int FILLER_BYTES = 6 << 10;
     private static final int FILLER_SETTLE_MILLIS = 1_500;
+    private static final int LAG_MILLIS = 150;
     private static final int MOST_BITS = 40;
 
     private final SimCluster cluster;
@@ -91,7 +92,26 @@ final class Disasters {
         return victims;
     }
 
+    /** In half of the runs the other machines lag behind the victims, so that only the victims hold the latest acknowledged writes. */
+    private void delayReplication(List<SimMachine> machines) {
+        if (random.nextBoolean()) {
+            return;
+        }
+        slowDown(machines, LAG_MILLIS);
+        cluster.world.runForMillis(LAG_MILLIS);
+        cluster.world.at(LAG_MILLIS * MILLIS, () -> slowDown(machines, 0));
+    }
+
+    private void slowDown(List<SimMachine> machines, long millis) {
+        for (SimMachine from : machines) {
+            cluster.machines.stream()
+                    .filter(to -> !machines.contains(to))
+                    .forEach(to -> cluster.network.slow(from.name, to.name, millis * MILLIS));
+        }
+    }
+
     private void cutPower(List<SimMachine> machines) {
+        delayReplication(machines);
         List<SimMachine> running = machines.stream().filter(SimMachine::isUp).toList();
         cluster.reachedIf(
                 2 * running.size() < cluster.machines.size() && !running.isEmpty(), Mark.POWER_LOST_ON_MINORITY);
@@ -105,6 +125,7 @@ final class Disasters {
 
     /** Seals the active segments first, because damage in an active segment looks like a torn tail. */
     private void damage(List<SimMachine> machines) {
+        delayReplication(machines);
         writeFillers(1);
         int damaged = 0;
         for (SimMachine machine : machines) {
@@ -149,6 +170,7 @@ final class Disasters {
     }
 
     private void loseVolumes(List<SimMachine> machines) {
+        delayReplication(machines);
         cluster.reachedIf(2 * machines.size() > cluster.machines.size(), Mark.MAJORITY_OF_VOLUMES_LOST);
         for (SimMachine machine : machines) {
             losses.lostStore(machine);

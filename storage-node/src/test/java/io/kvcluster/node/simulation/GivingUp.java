@@ -25,6 +25,7 @@ final class GivingUp {
     private final long replaceAfterNanos;
     private final Map<String, Long> silentSince = new TreeMap<>();
     private final List<Long> times = new ArrayList<>();
+    private boolean holdsOnlyCopy;
 
     GivingUp(SimCluster cluster) {
         this.cluster = cluster;
@@ -48,10 +49,15 @@ final class GivingUp {
     Map<String, Boolean> wanted(Ring ring, Set<String> heard) {
         Map<String, Boolean> replace = new TreeMap<>();
         long budget = budget(ring);
+        holdsOnlyCopy = false;
         for (boolean gone : new boolean[] {true, false}) {
             for (Member member : ring.members()) {
                 boolean wanted = gone ? diskIsGone(member, heard) : isSilentForLong(member);
                 if (!wanted || replace.containsKey(member.getStoreId())) {
+                    continue;
+                }
+                if (gone && !member.getDiskGone() && mayHoldOnlyCopy(ring, member)) {
+                    holdsOnlyCopy = true;
                     continue;
                 }
                 if (member.getState() == MemberState.REPLACED || budget > 0) {
@@ -63,6 +69,18 @@ final class GivingUp {
             }
         }
         return replace;
+    }
+
+    /** Whether {@link #wanted} last left out a lost store because it may have held the only copy of acknowledged writes. */
+    boolean holdsOnlyCopy() {
+        return holdsOnlyCopy;
+    }
+
+    /** The operator's rule: a single leader with write quorum 1 acknowledges alone. If another member leads, that one has every write. */
+    private boolean mayHoldOnlyCopy(Ring ring, Member member) {
+        return IntStream.range(0, ring.partitions())
+                .filter(p -> ring.hasSingleLeader(p) && ring.write(p) == 1 && ring.isReplica(p, member.getStoreId()))
+                .anyMatch(p -> cluster.members().stream().noneMatch(machine -> machine.leads(p)));
     }
 
     private long budget(Ring ring) {

@@ -42,7 +42,7 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
         cluster.trace.say(machine.name, () -> "partition " + partition + " is led by " + leader + " in term " + term);
         NodeCore core = machine.core();
         if (core != null && core.store().identity().storeIdText().equals(leader)) {
-            cluster.led(machine.name, partition);
+            cluster.possibleLeaders.elected(machine.name, partition);
         }
         cluster.reachedIf(leader != null && term.election() > 2, Mark.LEADER_CHANGED);
     }

@@ -46,6 +46,7 @@ final class Losses {
 
     private void add(Set<String> set, SimMachine machine) {
         firstNanos = Math.min(firstNanos, cluster.world.nanos());
+        cluster.possibleLeaders.stopForgetting();
         machine.lostData = true;
         set.add(machine.name);
     }
@@ -55,11 +56,11 @@ final class Losses {
         return firstNanos;
     }
 
-    /** A commit quorum was destroyed. With a quorum of one, that is a replica that has been the leader. */
+    /** A commit quorum was destroyed. With a quorum of one, that is a replica that may have been the leader. */
     boolean mayLoseCommittedWrites(int partition) {
         List<String> lost = among(destroyed, partition);
         return plan.commitQuorum() == 1
-                ? lost.stream().anyMatch(name -> cluster.hasLed(name, partition))
+                ? lost.stream().anyMatch(name -> cluster.possibleLeaders.includes(name, partition))
                 : lost.size() >= plan.commitQuorum();
     }
 

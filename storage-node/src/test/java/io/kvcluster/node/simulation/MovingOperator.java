@@ -173,11 +173,12 @@ final class MovingOperator {
         return waits;
     }
 
-    /** The brakes keep a member in the ring that the operator wants to replace. */
+    /** The replacement of a member is held, by the brakes or because it may have had the only copy of acknowledged writes. */
     boolean holdsReplacement() {
-        return waits.stream()
-                .anyMatch(wait ->
-                        wait instanceof RingMachine.MemberWait && wait.why().startsWith("is not given up"));
+        return givingUp.holdsOnlyCopy()
+                || waits.stream()
+                        .anyMatch(wait -> wait instanceof RingMachine.MemberWait
+                                && wait.why().startsWith("is not given up"));
     }
 
     @Nullable Ring ring() {

@@ -91,6 +91,16 @@ final class ServiceCheck {
         return ring.defaults().getConflictResolution().equals("LastWriterWins");
     }
 
+    /**
+     * A node creates its first Raft group only when it has learned that every member supports Raft. Without ring changes a member with a lost
+     * disk is never replaced, so a node that has restarted since may never learn that.
+     */
+    private boolean waitsForMissingMember(Outcome outcome) {
+        return serving.size() < ring.members().size()
+                && outcome instanceof Outcome.NotApplied refused
+                && refused.reason() == Reason.NOT_BUILT;
+    }
+
     private void run(String what, Runnable start) {
         if (cluster.broken().isPresent()) {
             return;
@@ -211,7 +221,7 @@ final class ServiceCheck {
         }
 
         /**
-         * The only exceptions to the check. Without ring changes a member with a lost disk is never replaced, so its partitions cannot
+         * The exceptions to the check, besides {@link #waitsForMissingMember}. Without ring changes a member with a lost disk is never replaced, so its partitions cannot
          * serve level all, nor eventual if that quorum needs every replica. Strong needs the policy LastWriterWins.
          */
         private boolean expected(ConsistencyLevel level, boolean write) {
@@ -249,7 +259,10 @@ final class ServiceCheck {
                 }
                 cluster.trace.say("service", () -> name + ": " + asked + ": " + outcome);
                 unfinished.put(name, asked + ": " + outcome);
-                if (outcome instanceof Outcome.NotApplied refused && refused.reason() == Reason.TOO_MANY_SIBLINGS) {
+                if (level == ConsistencyLevel.STRONG && waitsForMissingMember(outcome)) {
+                    unfinished.remove(name);
+                } else if (outcome instanceof Outcome.NotApplied refused
+                        && refused.reason() == Reason.TOO_MANY_SIBLINGS) {
                     cluster.world.at(RETRY_MILLIS * MILLIS, () -> then.accept(outcome));
                 } else if (outcome instanceof Outcome.NotApplied refused && refused.leader() != null) {
                     SimMachine leader = cluster.machine(refused.leader().name());

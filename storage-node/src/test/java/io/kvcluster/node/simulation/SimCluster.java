@@ -18,7 +18,6 @@ import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +52,7 @@ final class SimCluster {
     final Trace trace;
     final List<SimMachine> machines = new ArrayList<>();
     final Set<Mark> marks = EnumSet.noneOf(Mark.class);
-    private final Set<String> leaderships = new HashSet<>();
+    final PossibleLeaders possibleLeaders = new PossibleLeaders();
     private final Wire wire;
     private final RandomGenerator resolverChance;
     /** What stays away is given up, who returns joins anew, and failed disks are replaced. */
@@ -222,15 +221,6 @@ final class SimCluster {
         Set<Mark> before = Set.copyOf(marks);
         action.run();
         marks.retainAll(before);
-    }
-
-    void led(String machine, int partition) {
-        leaderships.add(machine + "/" + partition);
-    }
-
-    /** Whether the machine has led the partition's Raft group at any time. */
-    boolean hasLed(String machine, int partition) {
-        return leaderships.contains(machine + "/" + partition);
     }
 
     /** Nothing after this counts: the first violation is the one that explains. */

@@ -1,9 +1,11 @@
 package io.kvcluster.node.simulation;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvcluster.node.NodeCore;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerStatus;
+import io.kvcluster.proto.raft.GroupMessage;
 import io.kvcluster.ring.Ring;
 import java.util.HashSet;
 import java.util.Set;
@@ -42,10 +44,24 @@ final class Wire {
                 }
                 case FORWARD_REQUEST ->
                     cluster.reachedIf(!message.getForwardRequest().hasGet(), Mark.WRITE_FORWARDED);
+                case GROUP_MESSAGE -> groupMessage(from, message);
                 case RING_UPDATE ->
                     ring(from, to, message.getRingUpdate().getRing().getEpoch());
                 default -> {}
             }
+        }
+    }
+
+    private void groupMessage(String from, PeerMessage message) {
+        if (cluster.plan.policy() != Policy.RECOVERY) {
+            return;
+        }
+        try {
+            if (GroupMessage.parseFrom(message.getGroupMessage()).hasVote()) {
+                cluster.possibleLeaders.askedForVotes(from, message.getPartition());
+            }
+        } catch (InvalidProtocolBufferException bad) {
+            cluster.bug(from + " sent an unreadable Raft message:", bad);
         }
     }
 
