@@ -56,10 +56,10 @@ final class Losses {
         return firstNanos;
     }
 
-    /** A commit quorum was destroyed. With a quorum of one, that is a replica that may have been the leader. */
+    /** A commit quorum was destroyed. With a quorum of one out of several replicas, it must be one that may have been the leader. */
     boolean mayLoseCommittedWrites(int partition) {
         List<String> lost = among(destroyed, partition);
-        return plan.commitQuorum() == 1
+        return plan.commitQuorum() == 1 && plan.factor() > 1
                 ? lost.stream().anyMatch(name -> cluster.possibleLeaders.includes(name, partition))
                 : lost.size() >= plan.commitQuorum();
     }
