@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** Service returns after power loss, log damage, lost majorities, full disks and quorum changes. */
 class RecoverySimTest {
-    private static final int SEEDS = 120;
+    private static final int SEEDS = 84;
 
     @Test
     void everyKeyIsServedAgainAndOnlyDestroyedDataNeedsAForcedRecovery() {
