@@ -31,7 +31,9 @@ final class HeldEntries {
         this.first = first;
     }
 
-    long last() {
+    long first() { return first; }
+
+long last() {
         return first + entries.size() - 1;
     }
 

@@ -51,7 +51,8 @@ final class ReleaseMarker {
         if (writing || waiting.isEmpty()) {
             return;
         }
-        while (checked < waiting.lastKey()
+        checked = Math.max(checked, entries.first() - 1); // dropped entries are stored
+while (checked < waiting.lastKey()
                 && (waiting.containsKey(checked + 1) || !entries.isUnstoredRelease(checked + 1, applied))) {
             checked++;
         }

@@ -70,10 +70,8 @@ final class TakeOver {
         this.listener = listener;
     }
 
-    /** Enough replicas are up to finish. A fence blocks the key at the quorum levels, so none is made otherwise. */
-    boolean isPossible() {
-        return isEnough(ties.peers()::isUp);
-    }
+    /** Whether these replicas are enough to finish. A fence blocks the key at the quorum levels, so none is made otherwise. */
+boolean canFinishWith(Predicate<String> available) { return isEnough(available); }
 
     /** @param bytes of memory to reserve for the replicas' records */
     void start(long bytes) {

@@ -68,10 +68,10 @@ class MissingReplicaTest {
         StrongScript strong = StrongScript.leaderless(3, read, write, NodeSetup.USUAL);
         MoveScript script = strong.script;
         applied(script.put(strong.leader(), strong.key, "old", ConsistencyLevel.ALL));
-        strong.takeDown(strong.followers().getFirst());
+        strong.followers().getFirst().goAway();
+strong.pass(20); // its links are closed, but it does not count as down yet
 
-        refused(
-                script.put(strong.leader(), strong.key, "refused", ConsistencyLevel.STRONG),
+refused(script.put(strong.leader(), strong.key, "refused", ConsistencyLevel.STRONG),
                 Reason.NOT_ENOUGH_REPLICAS);
 
         assertThat(script.get(strong.leader(), strong.key, ConsistencyLevel.QUORUM))
@@ -86,10 +86,10 @@ class MissingReplicaTest {
         applied(strong.script.put(leader, strong.key, "old", ConsistencyLevel.ALL));
         SimMachine absent = strong.followers().getFirst();
 
-        absent.goAway(); // the leader has not noticed yet
+        absent.pause(); // the leader has not noticed yet
         assertThat(strong.script.put(leader, strong.key, "expired", ConsistencyLevel.STRONG))
                 .isInstanceOf(Outcome.NotApplied.class);
-        absent.comeBack();
+absent.resume();
         strong.pass(5_000);
 
         assertThat(strong.get(strong.key)).containsExactly("old");
