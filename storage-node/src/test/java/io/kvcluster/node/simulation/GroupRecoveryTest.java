@@ -145,7 +145,10 @@ class GroupRecoveryTest {
         SimMachine leader = strong.leader();
         strong.takeDown(strong.followers().getFirst());
 
-        leader.timed.forceNanos(3_000_000_000L);
+        strong.put(strong.key, "renews the timestamp reservation");
+strong.pass(10);
+
+leader.timed.forceNanos(6_000_000_000L);
         AtomicReference<Outcome> slow = strong.script.begin(leader, strong.key, "slow", ConsistencyLevel.STRONG);
         strong.pass(2_500);
         leader.timed.forceNanos(200_000);
