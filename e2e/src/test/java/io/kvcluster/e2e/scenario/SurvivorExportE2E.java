@@ -101,8 +101,8 @@ final class SurvivorExportE2E {
 
     private static void assertExported(Cluster cluster, Path file, List<String> lines)
             throws IOException, InterruptedException {
-        assertThat(export(cluster, file, "local", 0))
-                .contains("may be incomplete", "survivor-0, survivor-1", "replicas: 0-7.");
+        String lost = String.join(", ", cluster.podNames().subList(0, 2));
+        assertThat(export(cluster, file, "local", 0)).contains("may be incomplete", lost, "replicas: 0-7.");
         assertThat(Files.readAllLines(file)).containsExactlyInAnyOrderElementsOf(lines);
     }
 
