@@ -31,9 +31,11 @@ final class HeldEntries {
         this.first = first;
     }
 
-    long first() { return first; }
+    long first() {
+        return first;
+    }
 
-long last() {
+    long last() {
         return first + entries.size() - 1;
     }
 

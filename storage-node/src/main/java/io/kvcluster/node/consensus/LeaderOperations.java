@@ -423,11 +423,18 @@ final class LeaderOperations {
         long bytes = valueBytes * ring.holders(partition).size();
         if (isRefused(waiter.answer(), group.writeObstacle(false))
                 || isRefused(waiter.answer(), bytes > 0 && !ties.memory().admitsValues() ? Unserved.OVERLOADED : null)
-                || isRefused(waiter.answer(), takeOver.canFinishWith(ties.peers()::isUp) ? null : Unserved.TOO_FEW_REPLICAS)) { return; }
-if (!takeOver.canFinishWith(ties.peers()::isLinked)) {
-ties.loop().after(LOOK_AGAIN_NANOS, () -> group.run(waiter.again())); // a replica reconnects, or is about to count as down
-return;
-}
+                || isRefused(
+                        waiter.answer(),
+                        takeOver.canFinishWith(ties.peers()::isUp) ? null : Unserved.TOO_FEW_REPLICAS)) {
+            return;
+        }
+        if (!takeOver.canFinishWith(ties.peers()::isLinked)) {
+            ties.loop()
+                    .after(
+                            LOOK_AGAIN_NANOS,
+                            () -> group.run(waiter.again())); // a replica reconnects, or is about to count as down
+            return;
+        }
         takenOver.put(key, new ArrayList<>(List.of(waiter)));
         takeOver.start(bytes);
     }

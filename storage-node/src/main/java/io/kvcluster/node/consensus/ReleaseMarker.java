@@ -52,7 +52,7 @@ final class ReleaseMarker {
             return;
         }
         checked = Math.max(checked, entries.first() - 1); // dropped entries are stored
-while (checked < waiting.lastKey()
+        while (checked < waiting.lastKey()
                 && (waiting.containsKey(checked + 1) || !entries.isUnstoredRelease(checked + 1, applied))) {
             checked++;
         }

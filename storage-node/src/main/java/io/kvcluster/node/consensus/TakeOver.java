@@ -71,7 +71,9 @@ final class TakeOver {
     }
 
     /** Whether these replicas are enough to finish. A fence blocks the key at the quorum levels, so none is made otherwise. */
-boolean canFinishWith(Predicate<String> available) { return isEnough(available); }
+    boolean canFinishWith(Predicate<String> available) {
+        return isEnough(available);
+    }
 
     /** @param bytes of memory to reserve for the replicas' records */
     void start(long bytes) {

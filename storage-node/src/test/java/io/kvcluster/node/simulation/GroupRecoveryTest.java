@@ -146,9 +146,9 @@ class GroupRecoveryTest {
         strong.takeDown(strong.followers().getFirst());
 
         strong.put(strong.key, "renews the timestamp reservation");
-strong.pass(10);
+        strong.pass(10);
 
-leader.timed.forceNanos(6_000_000_000L);
+        leader.timed.forceNanos(6_000_000_000L);
         AtomicReference<Outcome> slow = strong.script.begin(leader, strong.key, "slow", ConsistencyLevel.STRONG);
         strong.pass(2_500);
         leader.timed.forceNanos(200_000);

@@ -69,9 +69,10 @@ class MissingReplicaTest {
         MoveScript script = strong.script;
         applied(script.put(strong.leader(), strong.key, "old", ConsistencyLevel.ALL));
         strong.followers().getFirst().goAway();
-strong.pass(20); // its links are closed, but it does not count as down yet
+        strong.pass(20); // its links are closed, but it does not count as down yet
 
-refused(script.put(strong.leader(), strong.key, "refused", ConsistencyLevel.STRONG),
+        refused(
+                script.put(strong.leader(), strong.key, "refused", ConsistencyLevel.STRONG),
                 Reason.NOT_ENOUGH_REPLICAS);
 
         assertThat(script.get(strong.leader(), strong.key, ConsistencyLevel.QUORUM))
@@ -89,7 +90,7 @@ refused(script.put(strong.leader(), strong.key, "refused", ConsistencyLevel.STRO
         absent.pause(); // the leader has not noticed yet
         assertThat(strong.script.put(leader, strong.key, "expired", ConsistencyLevel.STRONG))
                 .isInstanceOf(Outcome.NotApplied.class);
-absent.resume();
+        absent.resume();
         strong.pass(5_000);
 
         assertThat(strong.get(strong.key)).containsExactly("old");
