@@ -71,7 +71,7 @@ final class Group {
     void voteFor(String candidate) {
         vote = candidate;
         if (!candidate.equals(self)) {
-            history = history.votedForOther(term);
+            history = history.votedFor(candidate, term);
         }
         stateChanges();
     }
@@ -174,20 +174,21 @@ final class Group {
             return false;
         }
         return decide(set -> set.meetsEachCommit(voter -> votes.get(voter) == Evidence.COMPLETE))
-                || wasLastLeader()
+                || includeLastLeader(votes)
                 || decide(set -> set.isUnanimous(voter -> votes.getOrDefault(voter, Evidence.NONE) != Evidence.NONE));
     }
 
     /**
-     * A leader acknowledges only entries that are on its own disk. If every election needs this replica's vote, and it has voted for no other
-     * member since the term of its last entry, then it was the last leader and holds every acknowledged write.
+     * A leader acknowledges only entries that are on its own disk. If every election needs this replica's vote, then it knows each member that
+     * may have led since its last entry. If all of these cast complete votes, it holds every acknowledged write.
      */
-    private boolean wasLastLeader() {
+    private boolean includeLastLeader(Map<String, Evidence> votes) {
         Term last = log.last().term();
         return replica.whole()
                 && last.ring() == members.epoch()
-                && last.isAfter(history.lastVoteForOther())
-                && confirms(self::equals);
+                && confirms(self::equals)
+                && decide(set -> set.isUnanimous(
+                        voter -> votes.get(voter) == Evidence.COMPLETE || !history.mayHaveVotedSince(last, voter)));
     }
 
     boolean confirms(Predicate<String> answered) {

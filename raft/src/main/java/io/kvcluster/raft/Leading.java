@@ -111,7 +111,10 @@ final class Leading implements Role {
 
     /** Stops proposals until the other one leads, or has not taken over within the time of an election. */
     void transferTo(String peer) {
-        if (others.containsKey(peer) && group.members.isVoter(peer)) {
+        // Without enough voters the election could not finish, and this leader would be gone too.
+        boolean electable = group.members.canElect(member ->
+                member.equals(group.self) || progress(member).wasHeardWithin(group.config.election(), group.now));
+        if (electable && others.containsKey(peer) && group.members.isVoter(peer)) {
             successor = peer;
             successorSince = group.now;
             successorTold = false;

@@ -1,5 +1,8 @@
 package io.kvcluster.raft;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,16 +10,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lossEpoch epoch of the ring in use when this replica lost data; 0 while it is complete
  * @param heldUpTo the last position that its log had before the loss; null if that is unknown, and while it is complete
- * @param lastVoteForOther the latest term in which it may have voted for another member
+ * @param unknownUpTo it may have voted for any member in this term and earlier ones
+ * @param lastVotes by candidate, the latest term in which it voted for that member under the ring of its latest vote
  */
-public record VoterHistory(long lossEpoch, @Nullable Place heldUpTo, Term lastVoteForOther) {
-    public static final VoterHistory EMPTY = new VoterHistory(0, null, Term.NONE);
+public record VoterHistory(long lossEpoch, @Nullable Place heldUpTo, Term unknownUpTo, Map<String, Term> lastVotes) {
+    public static final VoterHistory EMPTY = new VoterHistory(0, null, Term.NONE, Map.of());
 
-    VoterHistory votedForOther(Term term) {
-        return new VoterHistory(lossEpoch, heldUpTo, term);
+    public VoterHistory {
+        lastVotes = Collections.unmodifiableMap(new TreeMap<>(lastVotes));
+    }
+
+    VoterHistory votedFor(String candidate, Term term) {
+        Map<String, Term> votes = new TreeMap<>(lastVotes);
+        votes.values().removeIf(earlier -> earlier.ring() < term.ring());
+        votes.put(candidate, term);
+        return new VoterHistory(lossEpoch, heldUpTo, unknownUpTo, votes);
+    }
+
+    /** @param term of the present ring */
+    boolean mayHaveVotedSince(Term term, String candidate) {
+        return !term.isAfter(unknownUpTo) || !term.isAfter(lastVotes.getOrDefault(candidate, Term.NONE));
     }
 
     VoterHistory restored() {
-        return new VoterHistory(0, null, lastVoteForOther);
+        return new VoterHistory(0, null, unknownUpTo, lastVotes);
     }
 }

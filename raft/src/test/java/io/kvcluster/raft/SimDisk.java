@@ -2,6 +2,7 @@ package io.kvcluster.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -50,14 +51,14 @@ final class SimDisk {
         vote = null;
         term = new Term(term.ring(), term.election() + (1 << 20));
         replica = new Message.Replica(replica.life() + 1, false);
-        history = new VoterHistory(epoch, null, term);
+        history = new VoterHistory(epoch, null, term, Map.of());
     }
 
     /** An entry is damaged: it and all later ones are gone, but the position of the last one is known. */
     void loseEntriesFrom(long index, long epoch) {
         Place before = history.heldUpTo();
         Place held = replica.whole() || (before != null && last().isUpToDateWith(before)) ? last() : before;
-        history = new VoterHistory(epoch, held, history.lastVoteForOther());
+        history = new VoterHistory(epoch, held, history.unknownUpTo(), history.lastVotes());
         replica = new Message.Replica(replica.life() + 1, false);
         log.tailMap(index, true).clear();
         applied = Math.min(applied, index - 1);

@@ -10,7 +10,9 @@ import io.kvcluster.raft.Place;
 import io.kvcluster.raft.Stored;
 import io.kvcluster.raft.Term;
 import io.kvcluster.raft.VoterHistory;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What the disk has of a group when this replica takes part in it again. */
 record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
@@ -58,12 +60,13 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
     }
 
     private static VoterHistory history(GroupState state) {
+        Map<String, Term> lastVotes = new HashMap<>();
+        state.getLastVotesMap().forEach((member, term) -> lastVotes.put(member, GroupCodec.decode(term)));
         return new VoterHistory(
                 state.getLossEpoch(),
                 state.hasHeldUpTo() ? GroupCodec.decode(state.getHeldUpTo()) : null,
-                state.hasLastVoteForOther()
-                        ? GroupCodec.decode(state.getLastVoteForOther())
-                        : GroupCodec.decode(state.getTerm()));
+                GroupCodec.decode(state.hasVotesUnknownUpTo() ? state.getVotesUnknownUpTo() : state.getTerm()),
+                lastVotes);
     }
 
     /** @param released as of {@link #released} */
@@ -74,7 +77,8 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
                 .setStart(GroupCodec.encode(persist.start()))
                 .setReleased(released)
                 .setLossEpoch(persist.history().lossEpoch())
-                .setLastVoteForOther(GroupCodec.encode(persist.history().lastVoteForOther()));
+                .setVotesUnknownUpTo(GroupCodec.encode(persist.history().unknownUpTo()));
+        persist.history().lastVotes().forEach((member, term) -> state.putLastVotes(member, GroupCodec.encode(term)));
         Place held = persist.history().heldUpTo();
         if (held != null) {
             state.setHeldUpTo(GroupCodec.encode(held));
@@ -133,7 +137,7 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
                 Math.max(stored.term().election() + LOST_ELECTIONS, nowMillis));
         GroupState.Builder next = GroupState.newBuilder()
                 .setTerm(GroupCodec.encode(term))
-                .setLastVoteForOther(GroupCodec.encode(term))
+                .setVotesUnknownUpTo(GroupCodec.encode(term))
                 .setStart(GroupCodec.encode(Place.START));
         return of(
                 incomplete(next, Math.max(state.getReplica().getLife() + 1, nowMillis), epoch)

@@ -109,6 +109,30 @@ class GroupRecoveryTest {
     }
 
     @Test
+    void anUnfinishedTransferDoesNotHideWhichReplicaLedLast() {
+        StrongScript strong = written(3, 1);
+        SimMachine damaged = strong.followers().getLast();
+        strong.script.cut(damaged, strong.script.othersThan(damaged));
+        core(strong.leader()).groups().handOver(() -> {}); // the successor gets the leader's vote, but not the third
+
+        loseUnknownData(strong, List.of(damaged));
+
+        assertThat(strong.get(strong.key)).containsExactly(VALUE);
+    }
+
+    @Test
+    void leadershipIsNotTransferredWhileNoElectionCanFinish() {
+        StrongScript strong = StrongScript.singleLeader(3, 1, NodeSetup.USUAL);
+        SimMachine leader = strong.leader();
+        strong.takeDown(strong.followers().getLast());
+
+        core(leader).groups().handOver(() -> {});
+        strong.pass(3_000);
+
+        applied(strong.script.put(leader, strong.key, "next", ConsistencyLevel.STRONG));
+    }
+
+    @Test
     void aForcedRecoveryDoesNotCoverALaterLoss() {
         StrongScript strong = written(3, 0);
         loseUnknownData(strong, strong.replicas());
