@@ -228,6 +228,7 @@ public final class NodeCore {
                         peers,
                         store.raftLog(),
                         store::space,
+                        store::headroomBytes,
                         this::copyWanted,
                         this::fenced,
                         () -> {

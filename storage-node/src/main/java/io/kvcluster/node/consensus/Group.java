@@ -219,12 +219,16 @@ final class Group implements ReadQuestion.Reader {
         declined = false;
     }
 
+    /** Writes the records of committed entries without waiting for the next round. */
+    void storeNow() {
+        writer.hurry();
+    }
+
     /** Releases memory: drops stored entries that only these replicas lack, and evicts the payloads that are not needed now. */
     void shrink(Event.Lacking lacking) {
         if (entries.bytes() == 0) {
             return;
         }
-        writer.hurry();
         run(() -> {
             proposals.dropAbandoned();
             drop(lacking);
@@ -544,15 +548,17 @@ final class Group implements ReadQuestion.Reader {
 
     /** Why this leader cannot commit a write now; null if it can. */
     @Nullable Unserved writeObstacle(boolean hasValue) {
-        if (hasValue ? !ties.memory().admitsValues() : ties.memory().isExhausted()) {
-            return Unserved.OVERLOADED;
-        }
-        boolean full = ties.space().get() != LogSpace.AVAILABLE;
         acceptsValues = acceptsValues || members.canCommit(this::hasSpace);
         if (!acceptsValues && !canCommit()) {
             return whyNoCommit();
         }
-        return hasValue && (full || !acceptsValues) ? Unserved.DISK_FULL : null;
+        if (!hasValue) {
+            return ties.memory().isExhausted() ? Unserved.OVERLOADED : null;
+        }
+        if (!acceptsValues || ties.space().get() != LogSpace.AVAILABLE) {
+            return Unserved.DISK_FULL;
+        }
+        return ties.memory().admitsValues() ? null : Unserved.OVERLOADED;
     }
 
     /** Why this leader cannot serve a read now; null if it can. Reads need one committed entry of its term. */

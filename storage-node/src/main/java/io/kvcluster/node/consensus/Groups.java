@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class Groups implements GroupLeaders {
             Peers peers,
             RaftLog log,
             Supplier<LogSpace> space,
+            LongSupplier headroom,
             CopyRequests copies,
             FencedKeys fenced,
             Runnable firstGroup,
@@ -110,7 +112,8 @@ public final class Groups implements GroupLeaders {
         for (int i = 0; i < setup.loops().size(); i++) {
             RandomGenerator random = setup.randoms().get();
             RaftMemory memory = new RaftMemory(
-                    setup.settings().memoryBytes() / setup.loops().size());
+                    setup.settings().memoryBytes() / setup.loops().size(),
+                    () -> setup.headroom().getAsLong() / setup.loops().size());
             GroupTies ties = new GroupTies(
                     setup.storeId(),
                     setup.loops().get(i),

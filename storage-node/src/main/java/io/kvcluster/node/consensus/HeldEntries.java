@@ -86,6 +86,7 @@ final class HeldEntries {
         entries.add(entry);
         bytes += entry.entry.bytes();
         memory.charge(entry.payloadBytes(), entry.metadataBytes());
+        memory.chargeUnstored(entry.unstoredBytes());
         if (entry.key != null) {
             entry.older = newest.put(entry.key, entry);
         }
@@ -105,6 +106,7 @@ final class HeldEntries {
     private void removed(HeldEntry entry) {
         bytes -= entry.entry.bytes();
         memory.charge(-entry.payloadBytes(), -entry.metadataBytes());
+        memory.chargeUnstored(-entry.unstoredBytes());
     }
 
     private void show(Key key, @Nullable HeldEntry older) {
@@ -128,6 +130,7 @@ final class HeldEntries {
         while (each != null) {
             HeldEntry older = each.older;
             long before = each.payloadBytes();
+            memory.chargeUnstored(holds(each) ? -each.unstoredBytes() : 0);
             each.markStored();
             recharge(each, before);
             each = older;

@@ -173,6 +173,11 @@ final class HeldEntry {
         return (bytes == null ? 0L : entry.bytes()) + (record == null ? 0 : entry.bytes());
     }
 
+    /** Disk space that its record still needs. */
+    long unstoredBytes() {
+        return hasValue && !stored ? entry.bytes() : 0;
+    }
+
     long metadataBytes() {
         return OVERHEAD_BYTES + (key == null ? 0 : key.bytes().length);
     }

@@ -200,10 +200,16 @@ final class LoopGroups {
     /** With each tick, and between ticks when operations or entries arrive. */
     private void relieveMemory() {
         RaftMemory memory = ties.memory();
-        if (memory.isUnderPressure() && ties.clock().nanos() - shrunkNanos >= SHRINK_EVERY_NANOS) {
+        boolean pressed = memory.isUnderPressure();
+        if ((pressed || memory.lacksHeadroom()) && ties.clock().nanos() - shrunkNanos >= SHRINK_EVERY_NANOS) {
             shrunkNanos = ties.clock().nanos();
             Event.Lacking lacking = memory.hasTooManyEntries() ? Event.Lacking.ANYBODY : Event.Lacking.THE_SILENT;
-            groups.values().forEach(hosted -> hosted.group().shrink(lacking));
+            for (Hosted hosted : groups.values()) {
+                hosted.group().storeNow();
+                if (pressed) {
+                    hosted.group().shrink(lacking);
+                }
+            }
         }
         ties.loader().resume();
     }

@@ -1,7 +1,9 @@
 package io.kvcluster.node.consensus;
 
+import java.util.function.LongSupplier;
+
 /**
- * One core loop's share of the node's memory budget for Raft entries. Every entry is in the log, so its payload can be evicted and read back;
+ * One core loop's share of the node's budget for Raft entries, in memory and on disk. Every entry is in the log, so its payload can be evicted and read back;
  * only entries that are being written, or whose client is waiting, have to stay in memory. On the loop.
  *
  * <p>Proposals stop at two thirds of the budget. The rest is for entries from other leaders and for applying committed entries, so that two
@@ -9,10 +11,14 @@ package io.kvcluster.node.consensus;
  */
 final class RaftMemory {
     private final long limit;
+    private final LongSupplier headroom;
     private long used;
+    private long unstored;
     private long metadata;
 
-    RaftMemory(long limit) {
+    /** @param headroom bytes of entries whose records the disk is sure to have space for */
+    RaftMemory(long limit, LongSupplier headroom) {
+        this.headroom = headroom;
         this.limit = limit;
     }
 
@@ -26,8 +32,18 @@ final class RaftMemory {
         metadata += metadataBytes;
     }
 
+    /** Counts entries with values whose records are not written yet, evicted or not. */
+    void chargeUnstored(long bytes) {
+        unstored += bytes;
+    }
+
     boolean admitsValues() {
-        return used < limit / 3 * 2;
+        return used < limit / 3 * 2 && !lacksHeadroom();
+    }
+
+    /** The records of the pending entries should be written now: more of them might not fit on a disk that is nearly full. */
+    boolean lacksHeadroom() {
+        return unstored >= headroom.getAsLong();
     }
 
     boolean isExhausted() {

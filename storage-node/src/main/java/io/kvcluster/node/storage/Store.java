@@ -216,6 +216,11 @@ public final class Store implements RecordStore, Scrub {
         return entries.space();
     }
 
+    /** As {@link Log#headroomBytes}. */
+    public long headroomBytes() {
+        return entries.headroomBytes();
+    }
+
     @Override
     public void forgetsStamps() {
         entries.forgets();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ReleaseMarkerTest {
     private static final int RELEASES = 1_000;
 
-    private final HeldEntries entries = new HeldEntries(1, new RaftMemory(Long.MAX_VALUE));
+    private final HeldEntries entries = new HeldEntries(1, new RaftMemory(Long.MAX_VALUE, () -> Long.MAX_VALUE));
     private final List<Long> written = new ArrayList<>();
     private final Queue<Runnable> syncs = new ArrayDeque<>();
     private final List<Long> marked = new ArrayList<>();

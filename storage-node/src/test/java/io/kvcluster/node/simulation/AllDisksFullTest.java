@@ -11,9 +11,11 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With every disk full, puts are refused at once, reads and deletes work at every level, and deletes free space. */
 class AllDisksFullTest {
@@ -61,11 +63,39 @@ class AllDisksFullTest {
         applied(strong.script.delete(strong.leader(), written.getLast(), ConsistencyLevel.STRONG));
     }
 
-    /** Shrinks all disks, and writes until each one is full. Returns the keys that were acknowledged. */
-    private static List<Key> fill(StrongScript strong, ConsistencyLevel level) {
+    /** Each value is written twice, so values that are accepted together must fit twice. */
+    @ParameterizedTest(name = "single-leader write quorum {0}")
+    @ValueSource(ints = {0, 2, 3})
+    void aBurstDoesNotConsumeTheSpaceForDeletesAndCompaction(int write) {
+        StrongScript strong = StrongScript.of(3, write, NodeSetup.USUAL);
+        shrink(strong);
+        List<Key> keys = strong.keys(MORE_THAN_FIT);
+
+        List<AtomicReference<Outcome>> burst = keys.stream()
+                .map(key -> strong.script.begin(strong.leader(), key, VALUE, ConsistencyLevel.STRONG))
+                .toList();
+        strong.script.await("the burst ends", () -> burst.stream().allMatch(put -> put.get() != null));
+
+        assertThat(burst).noneMatch(put -> put.get() instanceof Outcome.Unknown);
+        for (int i = 0; i < keys.size(); i++) {
+            if (burst.get(i).get() instanceof Outcome.Applied) {
+                applied(strong.script.delete(strong.leader(), keys.get(i), ConsistencyLevel.STRONG));
+                strong.pass(20);
+            }
+        }
+        strong.script.await("no disk is full", () -> strong.replicas().stream().noneMatch(AllDisksFullTest::isFull));
+    }
+
+    private static void shrink(StrongScript strong) {
         for (SimMachine machine : strong.replicas()) {
             machine.disk.capacity(SimCluster.DISK_BYTES - machine.disk.freeBytes() + 6 * SimCluster.SEGMENT_BYTES);
         }
+        strong.pass(1_500); // the nodes look at their disks once a second
+    }
+
+    /** Shrinks all disks, and writes until each one is full. Returns the keys that were acknowledged. */
+    private static List<Key> fill(StrongScript strong, ConsistencyLevel level) {
+        shrink(strong);
         List<Key> written = new ArrayList<>();
         int refusedInARow = 0;
         for (Key key : strong.keys(MORE_THAN_FIT)) {

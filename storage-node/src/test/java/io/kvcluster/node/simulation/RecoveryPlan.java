@@ -31,6 +31,9 @@ record RecoveryPlan(
 
     private static final int[] FACTORS = {1, 2, 3, 3, 3, 5};
     private static final int[] FSYNC_MILLIS = {20, 200, 1_000};
+    /** So little that groups evict entries and read them back all the time. */
+    private static final int SMALL_MEMORY_BYTES = 24_000;
+
     private static final int KEYS = 6;
     private static final int CLIENTS = 5;
     private static final int OPERATIONS = 40;
@@ -54,6 +57,9 @@ record RecoveryPlan(
                 case POWER_LOSS, LOG_DAMAGE, VOLUME_LOSS, CUT_OFF -> 1;
                 case FULL_DISKS, QUORUM_CHANGE -> factor;
             };
+        }
+        if (seed % 5 == 0) {
+            setup = setup.with(setup.groups().withMemory(SMALL_MEMORY_BYTES));
         }
         return new RecoveryPlan(base(seed, nodes, random), disaster, factor, read, write, singleLeader, setup);
     }

@@ -271,6 +271,11 @@ public final class Log {
         return writer.space();
     }
 
+    /** How many bytes of values may be accepted and not yet stored, so that they fit even if the disk becomes full now. Any thread. */
+    public long headroomBytes() {
+        return writer.headroomBytes();
+    }
+
     public CompactionReport compaction() {
         return compactor().report();
     }

@@ -140,6 +140,11 @@ final class LogWriter {
         return space;
     }
 
+    /** As {@link Log#headroomBytes}. */
+    long headroomBytes() {
+        return Math.max(config.segmentBytes(), supply.freeBytes() - config.reserveBytes()) / FULL_BELOW_SHARE;
+    }
+
     /** Something waits. */
     void call() {
         if (inbox.shouldCall()) {
