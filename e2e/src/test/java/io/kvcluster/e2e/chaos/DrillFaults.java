@@ -165,9 +165,12 @@ final class DrillFaults {
         List<String> stores = health.ring().orElseThrow().members().stream()
                 .map(Member::getStoreId)
                 .toList();
-        Digests.Comparison digests = new Digests(client, stores).awaitEqual(stores.size(), STEP);
-        if (!digests.differing().isEmpty()) {
-            throw new KeySweep.Expired("the replicas differ: " + digests);
+        // A new client has the current address of every member, also of one that no request has needed since its restart.
+        try (KvClient current = cluster.connect()) {
+            Digests.Comparison digests = new Digests(current, stores).awaitEqual(stores.size(), STEP);
+            if (!digests.differing().isEmpty()) {
+                throw new KeySweep.Expired("the replicas differ: " + digests);
+            }
         }
     }
 
