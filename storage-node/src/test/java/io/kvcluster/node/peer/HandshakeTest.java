@@ -167,7 +167,7 @@ class HandshakeTest {
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(strangerSays(hello().setProtocolMin(8).setProtocolMax(9))).contains("protocol 8..9", "1..7");
+        assertThat(strangerSays(hello().setProtocolMin(9).setProtocolMax(10))).contains("protocol 9..10", "1..8");
         assertThat(strangerSays(hello().setProtocolMin(0).setProtocolMax(0))).contains("nothing in common");
         assertThat(strangerSays(hello().setProtocolMin(1).setProtocolMax(9))).isEqualTo("welcome");
     }
