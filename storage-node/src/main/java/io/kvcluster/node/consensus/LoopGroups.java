@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -469,12 +470,10 @@ final class LoopGroups {
         end(partition);
     }
 
+    /** A store that a forced recovery excluded has no current ring. Its operations in flight end under the last one. */
     private Ring ring() {
         Ring ring = setup.rings().get();
-        if (ring == null) {
-            throw new IllegalStateException("the ring went away");
-        }
-        return ring;
+        return ring != null ? ring : Objects.requireNonNull(followed, "a group runs without a ring");
     }
 
     private void end(int partition) {
