@@ -302,6 +302,11 @@ public final class NodeCore {
             public void exchanged(int partition, long itsApplied) {
                 groups.exchanged(partition, itsApplied);
             }
+
+            @Override
+            public boolean hasRecordedDamage(int partition) {
+                return groups.hasRecordedDamage(partition);
+            }
         };
     }
 

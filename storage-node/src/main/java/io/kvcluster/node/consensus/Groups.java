@@ -183,6 +183,11 @@ public final class Groups implements GroupLeaders {
         return of(partition).applied(partition);
     }
 
+    /** False while the partition is damaged and its group has not recorded that yet. On the partition's loop. */
+    public boolean hasRecordedDamage(int partition) {
+        return of(partition).hasRecordedDamage(partition);
+    }
+
     @Override
     public @Nullable String missing() {
         return capable.missing();

@@ -415,6 +415,9 @@ final class LoopGroups {
             } else if (begun.wanted.test(kept)) {
                 opened(partition, kept, copy, ring);
             } else {
+                if (unknown.contains(partition) && copy.damaged()) {
+                    damagedAtStart.add(partition); // found while the log was loaded
+                }
                 end(partition);
             }
         });
@@ -506,6 +509,14 @@ final class LoopGroups {
         if (hosted != null) {
             hosted.group().copied(itsApplied);
         }
+    }
+
+    boolean hasRecordedDamage(int partition) {
+        if (!setup.replicas().get(partition).group().damaged()) {
+            return true;
+        }
+        Hosted hosted = groups.get(partition);
+        return hosted == null ? followed != null && !opening.containsKey(partition) : !hosted.group().lostData();
     }
 
     long applied(int partition) {

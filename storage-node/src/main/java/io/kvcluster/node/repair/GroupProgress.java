@@ -8,6 +8,9 @@ public interface GroupProgress {
     /** The copy here has all that another replica held when it had applied entries up to this index. On the partition's loop. */
     void exchanged(int partition, long itsApplied);
 
+    /** False while the partition is damaged and its group has not recorded that yet: the suspicion must stay. On the partition's loop. */
+    boolean hasRecordedDamage(int partition);
+
     GroupProgress NONE = new GroupProgress() {
         @Override
         public long applied(int partition) {
@@ -16,5 +19,10 @@ public interface GroupProgress {
 
         @Override
         public void exchanged(int partition, long itsApplied) {}
+
+        @Override
+        public boolean hasRecordedDamage(int partition) {
+            return true;
+        }
     };
 }

@@ -303,7 +303,7 @@ final class PartitionRepair {
         }
         Healers healers = Healers.of(ring, partition(), setup.storeId());
         List<String> vouched = healers.vouched(pairs());
-        if (!healers.areDone(pairs(), setup.peers()::isUp)) {
+        if (!healers.areDone(pairs(), setup.peers()::isUp) || !setup.groups().hasRecordedDamage(partition())) {
             return;
         }
         if (healers.areTooFew(vouched.size())) {

@@ -1,5 +1,7 @@
 package io.kvcluster.node.simulation;
 
+import java.util.stream.Stream;
+import java.io.IOException;
 import static io.kvcluster.node.simulation.StrongScript.PARTITION;
 import static io.kvcluster.node.simulation.StrongScript.applied;
 import static io.kvcluster.node.simulation.StrongScript.core;
@@ -164,6 +166,33 @@ class GroupRecoveryTest {
     }
 
     @Test
+    void aGroupThatLostEveryTraceDoesNotStartEmptyWhenTheDamageIsFoundLate() throws IOException {
+        StrongScript strong = written(1, 0);
+        sealSegment(strong);
+        SimMachine only = strong.leader();
+        List<String> withTheGroup = only.disk.list("log").stream()
+                .filter(file -> file.endsWith(".hints"))
+                .sorted()
+                .toList();
+        sealSegment(strong);
+        strong.put(keysElsewhere(strong).findFirst().orElseThrow(), "shows that the node uses Raft");
+        only.kill();
+        for (String index : withTheGroup) {
+            only.disk.delete("log/" + index); // only a scan after the start finds the damage
+            String segment = "log/" + index.replace(".hints", ".seg");
+            for (int at = 128; at < only.disk.content(segment).length; at += 16) {
+                only.disk.flip(segment, at, 0);
+            }
+        }
+
+        only.boot();
+        strong.pass(10_000);
+
+        refused(strong.script.put(only, strong.key, "refused", ConsistencyLevel.STRONG), Reason.NO_LEADER);
+        assertThat(core(only).groups().health().leaderless()).contains(PARTITION);
+    }
+
+    @Test
     void aSlowDiskDoesNotDeposeALeaderThatCannotBeReplaced() {
         StrongScript strong = StrongScript.singleLeader(3, 1, NodeSetup.USUAL);
         SimMachine leader = strong.leader();
@@ -193,14 +222,18 @@ class GroupRecoveryTest {
 
     /** The index file of a sealed segment identifies a damaged entry. In the active segment, damage may have hit anything. */
     private static void sealSegment(StrongScript strong) {
-        Ring ring = strong.script.ring();
-        IntStream.iterate(0, i -> i + 1)
-                .mapToObj(i -> Key.of("filler-" + i))
-                .filter(key -> ring.partitionOf(key.bytes()) != PARTITION
-                        && ring.replicas(ring.partitionOf(key.bytes())).containsAll(ring.replicas(PARTITION)))
-                .limit(9)
+        keysElsewhere(strong).limit(9)
                 .forEach(key -> applied(strong.script.put(
                         strong.leader(), key, "f".repeat(SimCluster.SEGMENT_BYTES / 8), ConsistencyLevel.ALL)));
+    }
+
+    /** Keys of other partitions on the same replicas. */
+    private static Stream<Key> keysElsewhere(StrongScript strong) {
+        Ring ring = strong.script.ring();
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> Key.of("filler-" + i))
+                .filter(key -> ring.partitionOf(key.bytes()) != PARTITION
+                        && ring.replicas(ring.partitionOf(key.bytes())).containsAll(ring.replicas(PARTITION)));
     }
 
     /** Kills the process, and flips a bit in the first copy of the value on its disk: the Raft entry. */

@@ -232,8 +232,11 @@ public final class Log {
         Runnable again = () -> loop.after(RETRY_NANOS, () -> recover(segment, visitor, then));
         boolean accepted = files.offer(() -> {
             try {
-                contents.visitCounted(segment, visitor);
-                loop.post(then);
+                Optional<Damage> damage = contents.visitCounted(segment, visitor);
+                loop.post(() -> {
+                    damage.ifPresent(setup.damaged); // first: the user must not take what it found for everything
+                    then.run();
+                });
             } catch (IOException failed) {
                 log.error("Segment {} could not be read after the start; trying again", segment.number(), failed);
                 loop.post(again);
