@@ -345,7 +345,7 @@ class KvClientTest {
         for (int i = 0; i < 300; i++) {
             assertThat(((GetOutcome.Found) gets.get(i)).value()).isEqualTo(bytes("v" + i));
         }
-        assertThat(gets.get(300)).isEqualTo(NOTHING);
+        assertThat(gets.get(300)).isEqualTo(new GetOutcome.NotFound(bytes("key300")));
     }
 
     @Test
@@ -374,7 +374,7 @@ class KvClientTest {
                         new BatchItem.Get(bytes("k"))),
                 QUORUM);
         assertThat(((GetOutcome.Found) outcomes.get(1)).value()).isEqualTo(bytes("1"));
-        assertThat(outcomes.get(4)).isEqualTo(NOTHING);
+        assertThat(outcomes.get(4)).isEqualTo(new GetOutcome.NotFound(bytes("k")));
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.kvcluster.node.simulation;
 
-import java.util.stream.Stream;
-import java.io.IOException;
 import static io.kvcluster.node.simulation.StrongScript.PARTITION;
 import static io.kvcluster.node.simulation.StrongScript.applied;
 import static io.kvcluster.node.simulation.StrongScript.core;
@@ -14,12 +12,14 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.ring.Ring;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -222,7 +222,8 @@ class GroupRecoveryTest {
 
     /** The index file of a sealed segment identifies a damaged entry. In the active segment, damage may have hit anything. */
     private static void sealSegment(StrongScript strong) {
-        keysElsewhere(strong).limit(9)
+        keysElsewhere(strong)
+                .limit(9)
                 .forEach(key -> applied(strong.script.put(
                         strong.leader(), key, "f".repeat(SimCluster.SEGMENT_BYTES / 8), ConsistencyLevel.ALL)));
     }

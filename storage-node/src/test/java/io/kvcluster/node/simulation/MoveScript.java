@@ -328,9 +328,13 @@ final class MoveScript {
 
     /** A compare-and-set. @param version the expected version; 0 if the key must have no value */
     Outcome putIfVersion(SimMachine machine, Key key, String value, long version) {
+        return outcome(machine, conditionalPut(machine, key, value, version));
+    }
+
+    static Command conditionalPut(SimMachine machine, Key key, String value, long version) {
         RequestContext request =
                 request(machine, ConsistencyLevel.STRONG).under(new RequestContext.Condition.IfVersion(version));
-        return outcome(machine, new Command.Put(key, value.getBytes(StandardCharsets.UTF_8), new byte[0], 0, request));
+        return new Command.Put(key, value.getBytes(StandardCharsets.UTF_8), new byte[0], 0, request);
     }
 
     Outcome delete(SimMachine machine, Key key, ConsistencyLevel level) {

@@ -17,7 +17,7 @@ class TakenOverWriteTest {
      */
     @Test
     void aWriteThatWasReplacedTwiceDoesNotComeBack() {
-        MoveScript script = new MoveScript(5, 5, MoveFault.NONE);
+        MoveScript script = new MoveScript(5, 5, 3, 3, MoveFault.NONE);
         script.electLeaders();
         Key key = script.keyOf(0);
         SimMachine leads = script.leader(0);

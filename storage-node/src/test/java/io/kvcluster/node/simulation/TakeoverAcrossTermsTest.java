@@ -1,0 +1,55 @@
+package io.kvcluster.node.simulation;
+
+import static io.kvcluster.node.simulation.StrongScript.applied;
+import static io.kvcluster.node.simulation.StrongScript.core;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.consensus.GroupRule;
+import io.kvcluster.node.consensus.GroupSettings;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** An answer to a fence arrives after leadership has moved away and back. The simulations rarely produce this sequence. */
+class TakeoverAcrossTermsTest {
+    @Test
+    void aTakeoverOfAnEarlierTermIsAbandoned() {
+        assertThat(valueAfterALateAnswer(GroupSettings.DEFAULT)).containsExactly("new");
+    }
+
+    @Test
+    void withoutTheRuleItRestoresAnOldValue() {
+        assertThat(valueAfterALateAnswer(GroupSettings.DEFAULT.without(GroupRule.TAKE_OVER_IN_ONE_TERM)))
+                .containsExactly("old");
+    }
+
+    private static List<String> valueAfterALateAnswer(GroupSettings settings) {
+        // With these quorums a takeover waits for all three replicas.
+        StrongScript strong = StrongScript.leaderless(3, 1, 3, NodeSetup.USUAL.with(settings));
+        MoveScript script = strong.script;
+        SimMachine first = strong.leader();
+        SimMachine second = strong.followers().getFirst();
+        SimMachine slow = strong.followers().getLast();
+
+        applied(script.put(first, strong.key, "old", ConsistencyLevel.ALL));
+
+        script.cluster.network.slow(slow.name, first.name, 350_000_000);
+        first.submit(MoveScript.conditionalPut(first, strong.key, "never written", 42), _ -> {});
+        strong.pass(10);
+        script.await("the transfer ends", handOver(strong, first, second)::get);
+        applied(script.put(second, strong.key, "new", ConsistencyLevel.STRONG));
+
+        handOver(strong, second, first);
+        strong.pass(1_000);
+
+        return strong.get(strong.key);
+    }
+
+    private static AtomicBoolean handOver(StrongScript strong, SimMachine from, SimMachine to) {
+        AtomicBoolean done = new AtomicBoolean();
+        core(from).groups().handOver(() -> done.set(true));
+        strong.script.await(to.name + " leads", () -> to.leads(StrongScript.PARTITION));
+        return done;
+    }
+}
