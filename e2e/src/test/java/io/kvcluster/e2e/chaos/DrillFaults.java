@@ -165,7 +165,8 @@ final class DrillFaults {
         List<String> stores = health.ring().orElseThrow().members().stream()
                 .map(Member::getStoreId)
                 .toList();
-        // A new client has the current address of every member, also of one that no request has needed since its restart.
+        // A new client has the current address of every member, also of one that no request has needed since its
+        // restart.
         try (KvClient current = cluster.connect()) {
             Digests.Comparison digests = new Digests(current, stores).awaitEqual(stores.size(), STEP);
             if (!digests.differing().isEmpty()) {

@@ -104,7 +104,7 @@ final class MajorityLostE2E {
                         "may lose acknowledged writes: 16 (0-15)\n",
                         "kvcluster.io/force-recovery=1:plugin-0,plugin-1");
         assertThat(kubectl.kv("recover", "plugin", "--confirm=1:plugin-0").output())
-                .contains("the recovery is now 1:plugin-0,plugin-1; nothing was changed");
+                .contains("the current recovery is 1:plugin-0,plugin-1; nothing was changed");
         assertThat(epoch(cluster)).isEqualTo(1);
         Kubectl.Failed confirmed = kubectl.kv("recover", "plugin", "--confirm");
 

@@ -43,7 +43,8 @@ final class NextRing {
         switch (RecoveryRequest.decide(world, ring, () -> StatusCalculator.requiresRecovery(world, ring), waits)) {
             case RecoveryRequest.Apply(Ring recovered, String summary) ->
                 steps.add(new Step.ForcedRecovery(recovered, summary));
-            case RecoveryRequest.Refuse(String annotation) -> steps.add(new Step.RefuseRecovery(annotation));
+            case RecoveryRequest.Refuse(String confirmation, String annotation) ->
+                steps.add(new Step.RefuseRecovery(confirmation, annotation));
             case RecoveryRequest.None() ->
                 next.filter(_ -> given)
                         .ifPresent(step ->

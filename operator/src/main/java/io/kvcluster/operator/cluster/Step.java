@@ -191,7 +191,7 @@ sealed interface Step {
     }
 
     /** Overwrites a confirmation that does not match the cluster's state with the reason, so that it cannot apply later. */
-    record RefuseRecovery(String annotation) implements Step {
+    record RefuseRecovery(String confirmation, String annotation) implements Step {
         @Override
         public boolean needsRecheck() {
             return true;

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.NamespacedKubernetesClient;
 import io.fabric8.kubernetes.client.RequestConfig;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -136,8 +137,8 @@ final class StepRunner {
                 write(live.orElseThrow(), recovery.next());
                 yield List.of();
             }
-            case Step.RefuseRecovery(String annotation) -> {
-                annotate(key, Labels.FORCE_RECOVERY, annotation);
+            case Step.RefuseRecovery(String confirmation, String annotation) -> {
+                replaceAnnotation(key, Labels.FORCE_RECOVERY, confirmation, annotation);
                 yield List.of();
             }
             case Step.PushRing push -> push(key, push);
@@ -300,6 +301,22 @@ final class StepRunner {
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
                         Serialization.asJson(Map.of("metadata", Map.of("annotations", Map.of(annotation, value)))));
+    }
+
+    /** Does nothing if a user has changed the annotation since it was observed. */
+    private void replaceAnnotation(ClusterKey key, String annotation, String observed, String value) {
+        Resource<KvCluster> resource =
+                client.resources(KvCluster.class).inNamespace(key.namespace()).withName(key.name());
+        KvCluster current = resource.get();
+        if (current != null
+                && observed.equals(current.getMetadata().getAnnotations().get(annotation))) {
+            Map<String, Object> metadata = Map.of(
+                    "resourceVersion",
+                    current.getMetadata().getResourceVersion(),
+                    "annotations",
+                    Map.of(annotation, value));
+            resource.patch(PatchContext.of(PatchType.JSON_MERGE), Serialization.asJson(Map.of("metadata", metadata)));
+        }
     }
 
     void label(ClusterKey key, String claim, String label, String value) {

@@ -34,7 +34,7 @@ public final class RecoveryRequest {
     public record Apply(Ring next, String summary) implements Decision {}
 
     /** @param annotation the value that replaces the confirmation */
-    public record Refuse(String annotation) implements Decision {}
+    public record Refuse(String confirmation, String annotation) implements Decision {}
 
     private final Observation world;
     private final Ring ring;
@@ -81,10 +81,11 @@ public final class RecoveryRequest {
                 Check.RECOVERY_AVAILABLE,
                 annotation,
                 summary(),
-                "restore the missing members if you can. To accept the loss instead, run " + command(world)
-                        + ", or: kubectl annotate --overwrite kvc "
+                "restore the missing members if you can. Otherwise preview the recovery with " + command(world)
+                        + ", and accept the loss with: kubectl annotate --overwrite kvc "
                         + world.key().name() + " -n "
                         + world.key().namespace() + " " + annotation));
+        waits.removeIf(wait -> wait.check() == Check.REPLACEMENTS_LIMITED); // waiting for the limit would not help
     }
 
     private String summary() {
@@ -119,7 +120,9 @@ public final class RecoveryRequest {
             return Optional.empty();
         }
         if (!needed) {
-            return Optional.of("the cluster needs no forced recovery, or none of its members is reachable");
+            boolean reachable = ring.members().stream()
+                    .anyMatch(member -> world.report(member).isPresent());
+            return Optional.of(reachable ? "the cluster needs no forced recovery" : "no member is reachable");
         }
         if (confirmation.members().isEmpty()) {
             return losses.unreachable().isEmpty()
@@ -171,7 +174,7 @@ public final class RecoveryRequest {
 
     private static Decision refuse(String value, String why) {
         String shown = value.length() <= SHOWN_CHARACTERS ? value : value.substring(0, SHOWN_CHARACTERS) + "...";
-        return new Refuse(REFUSED + "the confirmation '" + shown + "' was not applied because " + why);
+        return new Refuse(value, REFUSED + "the confirmation '" + shown + "' was not applied because " + why);
     }
 
     private void warn(Check check, String why, String remedy) {

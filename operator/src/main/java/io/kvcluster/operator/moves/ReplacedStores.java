@@ -58,7 +58,7 @@ public final class ReplacedStores {
                 budget--;
                 gone.put(member.getStoreId(), replaceable);
             } else if (due) {
-                waits.add(limited(member, replaceable));
+                waits.add(limited(world, member, replaceable));
             }
         }
         return gone;
@@ -125,14 +125,15 @@ public final class ReplacedStores {
                 && world.pod(member.getName()).filter(PodView::isUndecided).isEmpty();
     }
 
-    private static Wait limited(Member member, boolean otherDisk) {
+    private static Wait limited(Observation world, Member member, boolean otherDisk) {
         return new Wait(
                 Check.REPLACEMENTS_LIMITED,
                 "Pod/" + member.getName(),
                 member.getName()
-                        + (otherDisk ? " has another disk" : " is down for longer than spec.healing.replaceAfter")
-                        + ", and as many stores as may be given up in an hour were",
-                "an hour after the last one it goes on; at once for one store: kubectl annotate kvc NAME "
+                        + (otherDisk ? " has a new volume" : " is down for longer than spec.healing.replaceAfter")
+                        + ", but the hourly limit of member replacements is reached",
+                "wait until an hour after the last replacement, or replace this store now: kubectl annotate --overwrite kvc "
+                        + world.key().name() + " -n " + world.key().namespace() + " "
                         + Labels.REPLACE_STORE + "=" + member.getStoreId());
     }
 

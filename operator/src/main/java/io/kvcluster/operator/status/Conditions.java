@@ -133,7 +133,7 @@ final class Conditions {
                     "MembersMissing",
                     "not serving: " + health.get().missingNames() + "; "
                             + health.get().underReplicated()
-                            + " partitions have fewer live replicas than copies. It ends when they serve again");
+                            + " partitions have fewer live replicas than the replication factor until those members serve again");
         }
         Optional<Problem> problem = health.flatMap(known -> known.impairment().or(known::outage));
         if (problem.isPresent()) {

@@ -34,6 +34,7 @@ class RecoveryTest {
             stage.run().world.later(World.NOW.plusSeconds(86_400));
             assertThat(stage.run().ring().epoch()).isEqualTo(1);
             assertThat(blocker(stage, "MemberHeld").remedy()).contains("kubectl kv recover demo -n ns");
+            assertThat(stage.waits()).noneMatch(wait -> wait.startsWith("ReplacementsLimited"));
             Blocker offer = blocker(stage, "RecoveryAvailable");
             assertThat(offer.object()).isEqualTo("kvcluster.io/force-recovery=1:demo-1,demo-2");
             assertThat(offer.message())
@@ -93,7 +94,7 @@ class RecoveryTest {
         unreachable(stage, 3_600, "demo-0", "demo-1", "demo-2");
 
         assertThat(stage.waits()).noneMatch(wait -> wait.startsWith("RecoveryAvailable"));
-        assertRefused(confirm(stage, "1:demo-0,demo-1,demo-2"), "none of its members is reachable");
+        assertRefused(confirm(stage, "1:demo-0,demo-1,demo-2"), "no member is reachable");
     }
 
     @Test

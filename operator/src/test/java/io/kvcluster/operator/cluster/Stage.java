@@ -317,7 +317,7 @@ final class Stage {
                 lost.addAll(recovery.next().table().getRecovery().getExcludedStoresList());
                 publish(recovery.next());
             }
-            case Step.RefuseRecovery(String annotation) -> world.annotate(Labels.FORCE_RECOVERY, annotation);
+            case Step.RefuseRecovery(String _, String annotation) -> world.annotate(Labels.FORCE_RECOVERY, annotation);
             case Step.PushRing push -> push.targets().forEach(target -> take(push, target));
             case Step.LabelClaim label -> world.claimLabel(podOf(label.claim()), Labels.CLUSTER_ID, label.clusterId());
             case Step.MarkDrained mark -> world.claimLabel(podOf(mark.claim()), Labels.DRAINED, mark.storeId());

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.fabric8.mockwebserver.http.RecordedRequest;
+import io.kvcluster.crd.KvCluster;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.nodeadmin.PushOutcome;
 import io.kvcluster.operator.observation.Wait;
@@ -106,6 +107,30 @@ class StepRunnerTest {
         world.podGone("demo-2");
         assertThat(run(steps)).isEmpty();
         assertThat(requests()).noneMatch(request -> request.getMethod().equals("POST"));
+    }
+
+    @Test
+    void aRefusalDoesNotOverwriteACorrectedConfirmation() throws InterruptedException {
+        refuseConfirmation("yes", "1");
+        assertThat(bodies("PATCH")).isEmpty();
+    }
+
+    @Test
+    void aRefusalReplacesOnlyTheVersionThatHadTheConfirmation() throws InterruptedException {
+        refuseConfirmation("yes", "yes");
+        assertThat(body("PATCH").get("metadata"))
+                .isEqualTo(Map.of("resourceVersion", "42", "annotations", Map.of(Labels.FORCE_RECOVERY, "refused")));
+    }
+
+    private void refuseConfirmation(String observed, String current) {
+        KvCluster stored = Serialization.clone(world.cluster());
+        stored.getMetadata().setResourceVersion("42");
+        stored.getMetadata().setAnnotations(Map.of(Labels.FORCE_RECOVERY, current));
+        String path = "/apis/" + stored.getApiVersion() + "/namespaces/ns/kvclusters/demo";
+        server.expect().get().withPath(path).andReturn(200, stored).always();
+        server.expect().patch().withPath(path).andReturn(200, stored).once();
+        List<Step> refusal = List.of(new Step.RefuseRecovery(observed, "refused"));
+        assertThat(run(refusal, refusal)).isEmpty();
     }
 
     @Test

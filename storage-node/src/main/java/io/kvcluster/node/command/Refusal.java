@@ -17,7 +17,7 @@ public enum Refusal {
     /** A queue is full. */
     OVERLOADED("has too much to write"),
     /** Less space than the reserve; ends by itself when space returns. */
-    DISK_FULL("has a full disk; it takes deletes"),
+    DISK_FULL("has a full disk and accepts only deletes"),
     /** Larger than a segment of the log holds. */
     TOO_LARGE("cannot keep a record of that size"),
     /** The client's write would leave more siblings than allowed. Only for stamps. */

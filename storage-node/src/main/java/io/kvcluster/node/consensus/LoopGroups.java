@@ -516,7 +516,9 @@ final class LoopGroups {
             return true;
         }
         Hosted hosted = groups.get(partition);
-        return hosted == null ? followed != null && !opening.containsKey(partition) : !hosted.group().lostData();
+        return hosted == null
+                ? followed != null && !opening.containsKey(partition)
+                : !hosted.group().lostData();
     }
 
     long applied(int partition) {

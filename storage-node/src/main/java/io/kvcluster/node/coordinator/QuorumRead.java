@@ -83,7 +83,8 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
     }
 
     private void notEnough() {
-        refuseUnlessOwned(replication.notEnough(quorums.asked().reads(), "answer a read at " + Levels.name(level)));
+        refuseUnlessOwned(
+                replication.notEnough(quorums.asked().reads(), "answer a read at level " + Levels.name(level)));
     }
 
     // --- 1. ask ----------------------------------------------------------------------------------------------------

@@ -341,7 +341,8 @@ final class QuorumWrite extends Operation implements StampListener {
                 new Outcome.NotApplied(
                         Reason.DISK_FULL,
                         true,
-                        "the disk of node " + replication.node().name() + " is full; it takes deletes");
+                        "the disk of node " + replication.node().name()
+                                + " is full; delete keys or increase spec.storage.size");
             case OVERLOADED ->
                 new Outcome.NotApplied(
                         Reason.OVERLOADED, true, "node " + replication.node().name() + " has too much to write");

@@ -29,7 +29,9 @@ final class SegmentContents {
 
     /** As {@link #visit} for a visitor of {@link EntryType#counted} entries alone: most segments have none, and their index files say so. */
     Optional<Damage> visitCounted(Sealed sealed, EntryVisitor visitor) throws IOException {
-        return new SegmentIndex(disk, formats, sealed).counted().orElse(1) > 0 ? visit(sealed, visitor) : Optional.empty();
+        return new SegmentIndex(disk, formats, sealed).counted().orElse(1) > 0
+                ? visit(sealed, visitor)
+                : Optional.empty();
     }
 
     /**
