@@ -96,13 +96,6 @@ final class LoopGroups {
 
     void start() {
         shrunkNanos = ties.clock().nanos();
-        for (int partition = number;
-                partition < setup.replicas().size();
-                partition += setup.loops().size()) {
-            if (setup.replicas().get(partition).group().damaged()) {
-                damagedAtStart.add(partition);
-            }
-        }
         tick();
     }
 
@@ -415,8 +408,9 @@ final class LoopGroups {
             } else if (begun.wanted.test(kept)) {
                 opened(partition, kept, copy, ring);
             } else {
-                if (unknown.contains(partition) && copy.damaged()) {
-                    damagedAtStart.add(partition); // found while the log was loaded
+                // A copy in progress is marked as damaged too, but has lost nothing.
+                if (unknown.contains(partition) && copy.damaged() && !ring.copies(partition, ties.storeId())) {
+                    damagedAtStart.add(partition);
                 }
                 end(partition);
             }

@@ -193,6 +193,27 @@ class GroupRecoveryTest {
     }
 
     @Test
+    void aRestartDuringACopyIsNoLossOfRaftData() {
+        MoveScript script = new MoveScript(3, 1, MoveFault.NONE);
+        SimMachine leaving = script.cluster.machines.getLast();
+        script.cut(leaving, script.othersThan(leaving)); // no copy can finish
+        script.operator.want(2, 1);
+        MoveScript.Held move = script.held();
+        script.cluster.world.runForMillis(500);
+        assertThat(core(move.joins()).store().suspect(move.partition())).isTrue();
+        move.joins().kill();
+        move.joins().boot();
+        script.cluster.world.runForMillis(500);
+        script.heal();
+        script.operator.hold(false);
+        script.awaitSettled();
+
+        script.electLeaders();
+
+        applied(script.put(move.joins(), move.key(), VALUE, ConsistencyLevel.STRONG));
+    }
+
+    @Test
     void aSlowDiskDoesNotDeposeALeaderThatCannotBeReplaced() {
         StrongScript strong = StrongScript.singleLeader(3, 1, NodeSetup.USUAL);
         SimMachine leader = strong.leader();
