@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class AlertRulesCheck {
     private static final Duration SCRAPES = Duration.ofSeconds(30);
 
-    /** One cluster that somebody stopped, one that misses a member, one that is unavailable, and one that is healthy. */
+    /** One cluster that is stopped, one that misses a member, one that is unavailable, and one that is healthy. */
     private static final String OPERATOR = """
             # TYPE kvcluster_operator_members gauge
             kvcluster_operator_members{namespace="a",cluster="stopped"} 3

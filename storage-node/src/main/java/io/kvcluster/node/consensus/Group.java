@@ -520,7 +520,7 @@ final class Group implements ReadQuestion.Reader {
         });
     }
 
-    /** Runs the task when so much is committed here, whoever leads then, unless it is abandoned before. Only in a task of {@link #run}. */
+    /** Runs the task once the index is committed here, under any leader, unless it is abandoned first. Only in a task of {@link #run}. */
     void whenCommitted(long index, BooleanSupplier abandoned, Runnable then) {
         reads.await(index, applied, abandoned, then);
     }

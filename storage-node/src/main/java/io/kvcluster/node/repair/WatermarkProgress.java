@@ -106,7 +106,7 @@ final class WatermarkProgress {
 
     /**
      * Another replica's watermark passed this one, which never took part: it was away so long, or replaced, that deletes it did
-     * not see may be collected. What it holds must not be shown before it was copied anew. A watermark that this replica reached alone or
+     * not see may be collected. What it holds must not be shown until it is copied again. A watermark that this replica reached alone or
      * inherited has not passed it, although no exchange covers it.
      */
     boolean passedBy(long repairedUpTo) {
