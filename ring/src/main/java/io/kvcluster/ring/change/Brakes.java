@@ -27,7 +27,21 @@ final class Brakes {
                         .filter(other -> !diskGone || !replacesTogether(draft.ring(), member, other, reports))
                         .map(other -> "is not given up: " + other.getName()
                                 + ", of another fault domain, is being replaced; one at a time"))
-                .or(() -> tooFewReplicas(draft.ring(), member, reports::sound));
+                .or(() -> tooFewReplicas(draft.ring(), member, reports::sound))
+                .or(() -> diskGone ? lastReplica(draft, member) : Optional.empty());
+    }
+
+    /** A partition whose disks are all gone restarts empty. Only a forced recovery may decide that. */
+    static Optional<String> lastReplica(Draft draft, Member member) {
+        Ring ring = draft.ring();
+        return ring.partitionsOf(member.getStoreId()).stream()
+                .filter(p -> ring.isReplica(p, member.getStoreId()))
+                .filter(p -> ring.replicas(p).stream()
+                        .allMatch(each -> each.getIndex() == member.getIndex()
+                                || draft.member(each.getIndex()).getDiskGone()))
+                .findFirst()
+                .map(p -> "lost its disk, which held the last replica of partition " + p
+                        + "; restore the volume or run a forced recovery");
     }
 
     /**

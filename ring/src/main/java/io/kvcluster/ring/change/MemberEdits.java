@@ -78,10 +78,19 @@ final class MemberEdits {
         } else if (!member.getDiskGone() && !wanted.replace().containsKey(member.getStoreId())) {
             draft.change(in(member, MemberState.NORMAL), member.getName() + " is back and stays");
         } else if (nowGone && !member.getDiskGone()) {
-            draft.change(
-                    member.toBuilder().setDiskGone(true).build(),
-                    "the disk of " + member.getName() + " is known to be gone");
+            markGone(member);
         }
+    }
+
+    private void markGone(Member member) {
+        Optional<String> brake = Brakes.lastReplica(draft, member);
+        if (brake.isPresent()) {
+            draft.wait(new MemberWait(member.getName(), brake.get()));
+            return;
+        }
+        draft.change(
+                member.toBuilder().setDiskGone(true).build(),
+                "the disk of " + member.getName() + " is known to be gone");
     }
 
     private void replace(Member member) {

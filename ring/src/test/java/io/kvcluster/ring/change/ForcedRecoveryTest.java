@@ -69,6 +69,36 @@ class ForcedRecoveryTest {
     }
 
     @Test
+    void theLastReplicaOfAPartitionIsMarkedAsGoneOnlyByAForcedRecovery() {
+        Wanted two = Wanted.of(2, 2, 2);
+        Stores stores = Stores.of(6, 0, two);
+        List<String> lost = stores(stores.ring.replicas(0));
+        // Both members were replaced while they were unreachable, and their disks turn out to be gone afterwards.
+        RingCheck replaced = RingChange.next(
+                stores.ring,
+                table -> table.getMembersBuilderList().stream()
+                        .filter(member -> lost.contains(member.getStoreId()))
+                        .forEach(member -> member.setState(MemberState.REPLACED)));
+        stores.ring = ((RingCheck.Valid) replaced).ring();
+        int[] down = lost.stream().mapToInt(id -> Integer.parseInt(id, 16) - 77).toArray();
+        Arrays.stream(down).forEach(stores::down);
+        Wanted gone = two.replacing(Map.of(lost.getFirst(), true, lost.getLast(), true));
+
+        assertThat(stores.run(gone))
+                .isInstanceOfSatisfying(
+                        RingMachine.Waiting.class,
+                        waiting -> assertThat(waiting.waits())
+                                .anyMatch(wait -> wait.why().contains("last replica of partition 0")));
+        assertThat(stores(stores.ring.replicas(0))).isEqualTo(lost);
+        assertThat(ForcedRecovery.blocksReplacement(stores.ring, Set.copyOf(lost)))
+                .isTrue();
+
+        recover(stores, down);
+        assertThat(stores.run(gone)).isEqualTo(new RingMachine.Settled());
+        assertThat(stores(stores.ring.replicas(0))).doesNotContainAnyElementsOf(lost);
+    }
+
+    @Test
     void aStoreThatIsNoMemberCannotBeExcluded() {
         assertThat(ForcedRecovery.apply(Stores.of(3, 0, THREE).ring, Set.of(Stores.id(9))))
                 .isEqualTo(new RingCheck.Invalid(
