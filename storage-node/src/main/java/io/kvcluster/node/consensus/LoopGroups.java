@@ -211,7 +211,7 @@ final class LoopGroups {
     /** Once this node is known to use Raft, a damaged partition counts as one whose group lost data, also if no trace of the group is left. */
     private void openDamaged() {
         if (capable.hasBegun()) {
-            List.copyOf(damagedAtStart).forEach(partition -> open(partition, true));
+            List.copyOf(damagedAtStart).forEach(this::open);
         }
     }
 
@@ -265,7 +265,7 @@ final class LoopGroups {
         for (Map.Entry<Integer, Hosted> each : List.copyOf(groups.entrySet())) {
             if (each.getValue().group().lostData()) {
                 close(each.getKey(), each.getValue());
-                open(each.getKey(), true);
+                open(each.getKey());
             }
         }
         moving = moving(ring);
@@ -290,7 +290,7 @@ final class LoopGroups {
                 partition < setup.replicas().size();
                 partition += setup.loops().size()) {
             if (ring.isWrittenByLeader(partition) && takesPart(ring, partition)) {
-                with(partition, true, () -> {});
+                with(partition, () -> {});
             }
         }
     }
@@ -368,12 +368,15 @@ final class LoopGroups {
 
     private final Map<Integer, Opening> opening = new TreeMap<>();
 
-    /** @param exists another replica takes part: there, each member knew how */
-    private void with(int partition, boolean exists, Runnable then) {
+    /**
+     * Starts the group if necessary. The caller has evidence that every member supports Raft: a message from another replica, single-leader mode,
+     * or an operation, whose coordinator has checked {@link CapableMembers}. This node's own knowledge may be incomplete after a restart.
+     */
+    private void with(int partition, Runnable then) {
         if (groups.containsKey(partition)) {
             then.run();
         } else {
-            open(partition, exists);
+            open(partition);
             Opening begun = opening.get(partition);
             if (begun == null) {
                 then.run();
@@ -383,8 +386,8 @@ final class LoopGroups {
         }
     }
 
-    private void open(int partition, boolean exists) {
-        open(partition, kept -> exists || kept.state() != null || capable.missing() == null);
+    private void open(int partition) {
+        open(partition, _ -> true);
     }
 
     /** @param wanted decides by what the disk holds whether the group begins */
@@ -486,7 +489,7 @@ final class LoopGroups {
     void received(int partition, String from, ByteString message) {
         followRing();
         relieveMemory();
-        with(partition, true, () -> {
+        with(partition, () -> {
             Hosted hosted = groups.get(partition);
             if (hosted != null && !stopped) {
                 try {
@@ -570,7 +573,7 @@ final class LoopGroups {
     private void led(int partition, Answer answer, Consumer<Hosted> then) {
         asked = true;
         relieveMemory();
-        with(partition, false, () -> {
+        with(partition, () -> {
             Hosted hosted = groups.get(partition);
             if (hosted == null || stopped) {
                 answer.refused(Unserved.NOT_THE_LEADER);

@@ -6,6 +6,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.peer.PeerNetwork;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,25 @@ class MembersWithoutGroupsTest {
         script.await(
                 "each member to say that it speaks with none that has no groups",
                 () -> script.cluster.machines.stream().allMatch(MembersWithoutGroupsTest::isRefusedByItsPeers));
+    }
+
+    @Test
+    void restartedReplicasStartAGroupForACoordinatorThatKnowsEveryMemberSupportsRaft() {
+        MoveScript script = new MoveScript(5, 3, 2, 2, MoveFault.NONE);
+        script.awaitSettled();
+        List<SimMachine> replicas = script.machines(script.ring().replicas(0));
+        SimMachine coordinator = MoveScript.in(script.cluster.machines, replicas);
+        replicas.getFirst().goAway();
+        for (SimMachine replica : replicas.subList(1, 3)) {
+            replica.kill();
+            replica.boot();
+        }
+        script.cluster.world.runForMillis(3_000);
+
+        assertThat(script.put(coordinator, script.keyOf(0), "ada", ConsistencyLevel.STRONG))
+                .isInstanceOf(Outcome.Applied.class);
+        assertThat(script.get(replicas.getLast(), script.keyOf(0), ConsistencyLevel.STRONG))
+                .containsExactly("ada");
     }
 
     /** It would be, if it had no groups. */
