@@ -28,9 +28,9 @@ final class EntryLoader {
         resume();
     }
 
-    /** Starts the next read unless memory is exhausted. */
+    /** Starts the next read if there is memory for it. */
     void resume() {
-        while (!reading && !waiting.isEmpty() && !memory.isExhausted()) {
+        while (!reading && !waiting.isEmpty() && memory.admitsReads()) {
             Request next = waiting.remove();
             if (next.wanted().getAsBoolean()) {
                 reading = true;

@@ -50,6 +50,14 @@ final class RaftMemory {
         return used >= limit;
     }
 
+    /**
+     * Whether evicted entries may be read back. Metadata alone must not prevent that, because it is released only after its entries were read,
+     * sent and applied.
+     */
+    boolean admitsReads() {
+        return !isExhausted() || used - metadata < limit / 3;
+    }
+
     /** Groups should release the entries that they do not need in memory. */
     boolean isUnderPressure() {
         return used > limit / 3;

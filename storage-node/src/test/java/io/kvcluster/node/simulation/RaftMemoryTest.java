@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.storage.raft.RaftLog;
 import java.util.List;
@@ -85,6 +86,26 @@ class RaftMemoryTest {
 
         writes.forEach(write -> applied(write.get()));
         assertThat(peak).isPositive().isLessThan(BUDGET + SLACK);
+    }
+
+    @Test
+    void evictedEntriesCommitEvenIfTheirMetadataAloneExhaustsTheBudget() {
+        StrongScript strong = StrongScript.singleLeader(3, 3, SMALL);
+        SimMachine leader = strong.leader();
+        List<Key> keys = strong.keys(200);
+        keys.forEach(key -> strong.put(key, "small"));
+        SimMachine slow = strong.followers().getFirst();
+        slow.timed.forceNanos(250_000_000_000L);
+
+        List<Outcome> deletes = keys.stream()
+                .map(key -> strong.script.delete(leader, key, ConsistencyLevel.STRONG))
+                .toList();
+        StrongScript.refused(deletes.getLast(), Reason.OVERLOADED);
+        slow.timed.forceNanos(200_000);
+        strong.pass(260_000); // the slow fsync is still under way
+
+        strong.put(strong.key, "next");
+        assertThat(strong.get(keys.getFirst())).isEmpty();
     }
 
     @Test
