@@ -47,6 +47,7 @@ final class Clients {
     final List<SimOperation> operations = new ArrayList<>();
     private int values;
     private int done;
+    private int looking;
     private long ids;
 
     Clients(SimCluster cluster) {
@@ -71,7 +72,7 @@ final class Clients {
     }
 
     boolean finished() {
-        return done == cluster.plan.clients();
+        return done == cluster.plan.clients() && looking == 0;
     }
 
     private void next(String client, int left) {
@@ -85,6 +86,7 @@ final class Clients {
         KeyKind kind = KeyKind.of(key);
         SimOperation operation = new SimOperation(++ids, client, request(client, key, kind), cluster.world.nanos());
         if (kind == KeyKind.REGISTER && isWrite(operation) && random.nextInt(LOOKED_AT) == 0) {
+            looking++;
             look(key, LOOKS);
         }
         submit(operation, cluster.anyMachine(), 150 + random.nextInt(500), () -> {
@@ -118,6 +120,8 @@ final class Clients {
             submit(read, cluster.anyMachine(), 100, () -> {
                 if (left > 1) {
                     look(key, left - 1);
+                } else {
+                    looking--;
                 }
             });
         });
