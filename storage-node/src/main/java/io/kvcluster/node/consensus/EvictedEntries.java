@@ -1,12 +1,9 @@
 package io.kvcluster.node.consensus;
 
-import com.google.protobuf.UnsafeByteOperations;
-import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.raft.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the payloads of one group's evicted entries. On the partition's loop. */
 final class EvictedEntries {
@@ -64,7 +61,7 @@ final class EvictedEntries {
         for (int i = 0; i < expected.size(); i++) {
             HeldEntry entry = entries.get(first + i);
             if (entry.isEvicted()) {
-                entry = i < found.size() ? decode(found.get(i)) : null;
+                entry = i < found.size() ? HeldEntry.decodeOrNull(found.get(i)) : null;
                 if (entry == null || !entry.entry.equals(expected.get(i))) {
                     unreadable |= i < requested; // otherwise it was evicted during the read
                     return List.of();
@@ -77,13 +74,5 @@ final class EvictedEntries {
 
     private boolean isCurrent(long index, Entry expected) {
         return entries.has(index) && entries.get(index).entry.equals(expected);
-    }
-
-    private static @Nullable HeldEntry decode(byte[] bytes) {
-        try {
-            return HeldEntry.decode(UnsafeByteOperations.unsafeWrap(bytes));
-        } catch (UnreadableException damaged) {
-            return null;
-        }
     }
 }

@@ -118,15 +118,22 @@ final class HeldEntry {
                         new Entry(term, bytes.size()), bytes, Received.key(key), Received.record(record), record);
     }
 
-    /** Decodes an entry of the log without keeping its payload; null if the bytes are no entry. */
-    static @Nullable HeldEntry summarize(byte[] bytes) {
+    /** Decodes an entry of the log; null if the bytes are no entry. */
+    static @Nullable HeldEntry decodeOrNull(byte[] bytes) {
         try {
-            HeldEntry entry = decode(UnsafeByteOperations.unsafeWrap(bytes));
-            entry.evict();
-            return entry;
+            return decode(UnsafeByteOperations.unsafeWrap(bytes));
         } catch (UnreadableException damaged) {
             return null;
         }
+    }
+
+    /** As {@link #decodeOrNull}, without keeping the payload. */
+    static @Nullable HeldEntry summarize(byte[] bytes) {
+        HeldEntry entry = decodeOrNull(bytes);
+        if (entry != null) {
+            entry.evict();
+        }
+        return entry;
     }
 
     boolean isEvicted() {

@@ -55,6 +55,7 @@ final class LoopGroups {
 
     private final LeftFences fences;
     private final ReturnedLinks links;
+    private final LogSalvage salvage;
 
     private @Nullable Ring followed;
     private volatile List<MovingGroup> moving = List.of();
@@ -86,6 +87,7 @@ final class LoopGroups {
         this.ties = ties;
         this.fences = new LeftFences(setup.fenced());
         this.links = new ReturnedLinks(ties.peers());
+        this.salvage = new LogSalvage(ties);
     }
 
     Loop loop() {
@@ -443,10 +445,15 @@ final class LoopGroups {
         KeptGroup rest = unknownLoss || found.state() == null
                 ? kept.withUnknownLoss(members.epoch(), ring.epoch(), Hlc.millis(copy.now()))
                 : kept.withDamagedEntries(found, ring.epoch());
-        ties.log().write(partition, rest.toWrite(), () -> {
+        Runnable replaceLog = () -> ties.log().write(partition, rest.toWrite(), () -> {
             host(partition, copy, members, rest);
             follow(ring(), partition); // a ring may have arrived during the write
         });
+        if (members.sets().stream().allMatch(set -> set.voters().equals(List.of(ties.storeId())))) {
+            salvage.apply(partition, copy, found.first(), found.last(), replaceLog);
+        } else {
+            replaceLog.run();
+        }
     }
 
     /**

@@ -166,6 +166,28 @@ class GroupRecoveryTest {
     }
 
     @Test
+    void aSingleReplicaKeepsTheIntactEntriesThatWereNotAppliedBeforeACrash() {
+        StrongScript strong = StrongScript.of(1, 0, NodeSetup.USUAL.with(GroupSettings.DEFAULT));
+        SimMachine only = strong.leader();
+        only.lostData = true;
+        List<Key> others = strong.keys(3);
+        strong.put(others.get(0), "before the damage");
+        strong.put(strong.key, VALUE);
+        strong.put(others.get(1), "overwritten");
+        strong.put(others.get(1), "after the damage");
+        strong.put(others.get(2), "last");
+
+        damageEntry(strong, only);
+        only.boot();
+        strong.pass(10_000);
+        refused(strong.script.put(only, strong.key, "refused", ConsistencyLevel.STRONG), Reason.NO_LEADER);
+        strong.script.operator.forceRecovery(Set.of());
+
+        assertThat(others.stream().flatMap(key -> strong.get(key).stream()))
+                .containsExactly("before the damage", "after the damage", "last");
+    }
+
+    @Test
     void aGroupThatLostEveryTraceDoesNotStartEmptyWhenTheDamageIsFoundLate() throws IOException {
         StrongScript strong = written(1, 0);
         sealSegment(strong);

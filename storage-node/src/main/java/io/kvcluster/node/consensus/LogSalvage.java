@@ -1,0 +1,82 @@
+package io.kvcluster.node.consensus;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.replica.GroupSide;
+import io.kvcluster.node.replica.Held;
+import io.kvcluster.node.replica.WriteListener;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordMeta;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * Applies the intact entries of a damaged Raft log before the log is discarded. <b>Must</b>: only for the sole voter of a group, whose durable
+ * entries are all committed. One entry is in memory at a time for all groups of a core loop. On the loop.
+ */
+final class LogSalvage {
+    private static final long RETRY_NANOS = 50_000_000;
+
+    private record Request(int partition, GroupSide copy, long first, long last, Runnable done) {}
+
+    private final GroupTies ties;
+    /** The first request is in progress. */
+    private final Queue<Request> requests = new ArrayDeque<>();
+
+    LogSalvage(GroupTies ties) {
+        this.ties = ties;
+    }
+
+    /** @param done runs when the records of the intact entries from {@code first} to {@code last} are durable */
+    void apply(int partition, GroupSide copy, long first, long last, Runnable done) {
+        Request request = new Request(partition, copy, first, last, done);
+        requests.add(request);
+        if (requests.size() == 1) {
+            read(request, first);
+        }
+    }
+
+    private void read(Request request, long index) {
+        if (index <= request.last()) {
+            ties.loader().load(request.partition(), index, 1, () -> true, found -> write(request, index, found));
+            return;
+        }
+        requests.remove();
+        Request next = requests.peek();
+        if (next != null) {
+            ties.loop().after(0, () -> read(next, next.first()));
+        }
+        request.done().run();
+    }
+
+    private void write(Request request, long index, List<byte[]> found) {
+        HeldEntry entry = found.isEmpty() ? null : HeldEntry.decodeOrNull(found.getFirst());
+        if (entry == null
+                || entry.key == null
+                || entry.record == null
+                || entry.isRelease
+                || isSuperseded(request.copy(), entry.key, entry.record)) {
+            read(request, index + 1);
+            return;
+        }
+        request.copy().apply(entry.key, entry.record, entry.encoded(), new WriteListener() {
+            @Override
+            public void durable() {
+                read(request, index + 1);
+            }
+
+            @Override
+            public void refused(Refusal why) {
+                ties.loop().after(RETRY_NANOS, () -> read(request, index));
+            }
+        });
+    }
+
+    /** Also true for a key that the group released and a quorum has written since. */
+    private static boolean isSuperseded(GroupSide copy, Key key, KeyRecord record) {
+        Held held = copy.known(key);
+        RecordMeta stored = held == null ? null : held.meta();
+        return stored != null && stored.greatestHlc() > record.meta().greatestHlc();
+    }
+}
