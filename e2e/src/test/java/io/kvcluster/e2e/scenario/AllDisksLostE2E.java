@@ -56,16 +56,18 @@ final class AllDisksLostE2E {
         cluster.delete();
     }
 
-    /** One for want of members that are heard, the others because one is enough for an hour. */
+    /** The replacement waits for a majority, and the status offers a forced recovery that names every lost store. */
     private static boolean isHeld(Cluster cluster) {
         List<Blocker> blockers = cluster.blockers();
         return cluster.has("Available", "False")
                 && blockers.stream()
                         .anyMatch(blocker -> blocker.check().equals("MemberHeld")
                                 && blocker.message().contains("only 0 of 3 members are heard"))
-                && cluster.podNames().stream()
-                        .allMatch(pod -> blockers.stream()
-                                .anyMatch(blocker -> blocker.object().equals("Pod/" + pod)));
+                && blockers.stream()
+                        .anyMatch(blocker -> blocker.check().equals("RecoveryAvailable")
+                                && cluster.podNames().stream()
+                                        .allMatch(pod -> blocker.message().contains(pod + " (store ")))
+                && blockers.stream().noneMatch(blocker -> blocker.check().equals("ReplacementsLimited"));
     }
 
     private static List<String> stores(Cluster cluster) {
