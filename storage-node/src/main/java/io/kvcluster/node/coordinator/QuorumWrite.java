@@ -153,6 +153,9 @@ final class QuorumWrite extends Operation implements StampListener {
     /** The partition's group takes the key over, and this write came too late there. Elsewhere it may have been in time, and be taken over too. */
     private void ownedAt(int replica) {
         tooLate |= 1 << replica;
+        if (isOver()) {
+            missed(replica);
+        }
         Quorums.Tally possible = new Quorums.Tally(replication);
         for (int each = 0; each < replication.replicas().size(); each++) {
             if ((tooLate & 1 << each) == 0) {
@@ -303,7 +306,14 @@ final class QuorumWrite extends Operation implements StampListener {
                 }
             }
         }
+        boolean wasOver = isOver();
         super.finish(outcome);
+        // A replica that has not collected a released key yet refuses a write that the others accept.
+        for (int replica = 0; !wasOver && replica < replication.replicas().size(); replica++) {
+            if ((tooLate & 1 << replica) != 0) {
+                missed(replica);
+            }
+        }
     }
 
     @Override

@@ -24,7 +24,8 @@ final class TombstoneCollection {
     private final long watermark;
     private Optional<Key> after = Optional.empty();
     private long askedNanos;
-    private int answers;
+    private long askedUnder;
+    private int unanswered;
     private boolean ended;
 
     TombstoneCollection(
@@ -40,7 +41,8 @@ final class TombstoneCollection {
 
     void start() {
         askedNanos = queries.nanos();
-        answers = 0;
+        askedUnder = partition.changedEpochNow();
+        unanswered = partition.pairs().size();
         if (partition.pairs().isEmpty()) {
             slice();
             return;
@@ -68,14 +70,14 @@ final class TombstoneCollection {
         }
         partition.watermark().heard(pair.storeId, answer.getCoveredWithAll());
         partition.watermark().heardWatermark(pair.storeId, answer.getRepairedUpTo());
-        answers++;
-        if (!ended && answers == partition.pairs().size()) {
+        if (--unanswered == 0) {
             slice();
         }
     }
 
     private void slice() {
-        if (ended || side.suspect() || !partition.held() || partition.movesNow()) {
+        boolean ringChanged = partition.changedEpochNow() != askedUnder;
+        if (ended || ringChanged || side.suspect() || !partition.held() || partition.movesNow()) {
             end();
             return;
         }
