@@ -227,10 +227,13 @@ public final class Cluster {
                 .getItems();
     }
 
-    /** The messages of its events with this reason, the oldest first. */
+    /** The messages of its events with this reason, oldest first. Events of an earlier cluster with the same name are left out. */
     public List<String> events(String reason) {
+        Optional<String> uid = find().map(cluster -> cluster.getMetadata().getUid());
         return target.client().v1().events().inNamespace(target.namespace()).list().getItems().stream()
                 .filter(event -> event.getInvolvedObject().getName().equals(name) && reason.equals(event.getReason()))
+                .filter(event -> uid.isEmpty()
+                        || uid.get().equals(event.getInvolvedObject().getUid()))
                 .sorted(Comparator.comparing(event -> event.getMetadata().getCreationTimestamp()))
                 .map(Event::getMessage)
                 .toList();
