@@ -154,7 +154,7 @@ final class QuorumWrite extends Operation implements StampListener {
     private void ownedAt(int replica) {
         tooLate |= 1 << replica;
         if (isOver()) {
-            missed(replica);
+            hintIfTooLate(replica);
         }
         Quorums.Tally possible = new Quorums.Tally(replication);
         for (int each = 0; each < replication.replicas().size(); each++) {
@@ -308,11 +308,15 @@ final class QuorumWrite extends Operation implements StampListener {
         }
         boolean wasOver = isOver();
         super.finish(outcome);
-        // A replica that has not collected a released key yet refuses a write that the others accept.
         for (int replica = 0; !wasOver && replica < replication.replicas().size(); replica++) {
-            if ((tooLate & 1 << replica) != 0) {
-                missed(replica);
-            }
+            hintIfTooLate(replica);
+        }
+    }
+
+    /** A replica that has not collected a released key yet refuses a write that the others accept. For this store, see {@link #missedHere}. */
+    private void hintIfTooLate(int replica) {
+        if ((tooLate & 1 << replica) != 0 && replica != replication.self()) {
+            missed(replica);
         }
     }
 
