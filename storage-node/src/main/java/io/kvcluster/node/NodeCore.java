@@ -294,6 +294,11 @@ public final class NodeCore {
     private static GroupProgress groupProgress(Groups groups) {
         return new GroupProgress() {
             @Override
+            public boolean lacksEntriesBefore(int partition, long changedEpoch) {
+                return groups.lacksEntriesBefore(partition, changedEpoch);
+            }
+
+            @Override
             public long applied(int partition) {
                 return groups.applied(partition);
             }

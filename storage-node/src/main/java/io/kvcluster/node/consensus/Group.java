@@ -645,12 +645,12 @@ final class Group implements ReadQuestion.Reader {
     }
 
     /**
-     * It has entries, and the copy none yet that the present members committed. <b>Must</b>: also after records were lost here, until all are back:
+     * It has entries, and the records include none that was committed under the ring of this epoch. <b>Must</b>: also after records were lost here, until all are back:
      * that no entries are left does not say that there were none.
      */
-    boolean waits() {
+    boolean lacksEntriesBefore(long changedEpoch) {
         writer.hurry();
-        return !isWhole() || (core.last().index() > 0 && !latestRing.isStoredUnder(members.epoch(), stored));
+        return !isWhole() || (core.last().index() > 0 && !latestRing.isStoredUnder(changedEpoch, stored));
     }
 
     /** This store is no member any more, or begins anew. What waits here hears nothing more. */

@@ -183,6 +183,11 @@ public final class Groups implements GroupLeaders {
         return of(partition).applied(partition);
     }
 
+    /** Whether the records may lack a write that was committed before the partition changed at this epoch. On the partition's loop. */
+    public boolean lacksEntriesBefore(int partition, long changedEpoch) {
+        return of(partition).lacksEntriesBefore(partition, changedEpoch);
+    }
+
     /** False while the partition is damaged and its group has not recorded that yet. On the partition's loop. */
     public boolean hasRecordedDamage(int partition) {
         return of(partition).hasRecordedDamage(partition);

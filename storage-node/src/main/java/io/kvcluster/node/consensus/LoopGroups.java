@@ -301,14 +301,16 @@ final class LoopGroups {
         List<MovingGroup> found = new ArrayList<>();
         for (int partition : ring.moving()) {
             if (partition % setup.loops().size() == number && ring.isHolder(partition, ties.storeId())) {
-                Hosted hosted = groups.get(partition);
-                boolean waits = hosted == null
-                        ? unknown.contains(partition)
-                        : hosted.group().waits();
-                found.add(new MovingGroup(partition, ring.changedEpoch(partition), waits));
+                long changedEpoch = ring.changedEpoch(partition);
+                found.add(new MovingGroup(partition, changedEpoch, lacksEntriesBefore(partition, changedEpoch)));
             }
         }
         return found;
+    }
+
+    boolean lacksEntriesBefore(int partition, long changedEpoch) {
+        Hosted hosted = groups.get(partition);
+        return hosted == null ? unknown.contains(partition) : hosted.group().lacksEntriesBefore(changedEpoch);
     }
 
     /** As of the last tick. Any thread. */

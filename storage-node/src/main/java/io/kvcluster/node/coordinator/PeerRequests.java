@@ -18,7 +18,6 @@ import io.kvcluster.node.replica.ReadListener;
 import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.version.KeyRecord;
-import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.wire.Forwards;
 import io.kvcluster.node.wire.RefusedException;
 import io.kvcluster.proto.peer.Dot;
@@ -129,11 +128,8 @@ final class PeerRequests {
                 ReadAnswer.Builder answer = ReadAnswer.newBuilder()
                         .setStatus(PeerStatus.OK)
                         .setExists(held.meta() != null)
-                        .setDigest(held.digest());
-                RecordMeta meta = held.meta();
-                if (meta != null) {
-                    answer.setGeneration(meta.generation());
-                }
+                        .setDigest(held.digest())
+                        .setGeneration(replica.generation(key, held));
                 byte[] encoded = held.encoded();
                 if (encoded != null) {
                     answer.setRecord(UnsafeByteOperations.unsafeWrap(encoded));

@@ -15,7 +15,6 @@ import io.kvcluster.node.replica.ReadListener;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyRecord;
-import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.wire.Levels;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.ReadAnswer;
@@ -113,8 +112,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
                 if (bytes != null && record == null) {
                     refused(Refusal.CANNOT_SAY);
                 } else {
-                    RecordMeta meta = held.meta();
-                    arrived(replica, Copy.of(held.digest(), meta == null ? 0 : meta.generation(), record), whole);
+                    arrived(replica, Copy.of(held.digest(), replication.local().generation(key, held), record), whole);
                 }
             }
 

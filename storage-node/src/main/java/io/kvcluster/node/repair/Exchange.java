@@ -41,8 +41,16 @@ final class Exchange {
          * @param counts for the watermark: no other store had anything to hand over when it began
          * @param repairedUpTo of the other side when it began
          * @param applied index up to which the other side had the entries of the partition's group when it began
+         * @param peerLacksEntries the other side may not have applied the Raft entries from before the partition's move
          */
-        record Complete(long covered, boolean counts, long repairedUpTo, boolean peerSuspect, int keys, long applied)
+        record Complete(
+                long covered,
+                boolean counts,
+                long repairedUpTo,
+                boolean peerSuspect,
+                int keys,
+                long applied,
+                boolean peerLacksEntries)
                 implements End {}
 
         /** The other replica is in another exchange of the partition: the same records would travel twice. */
@@ -330,7 +338,8 @@ final class Exchange {
                     theirs.getRepairedUpTo(),
                     theirs.getSuspect(),
                     repairs.repaired(),
-                    theirs.getApplied()));
+                    theirs.getApplied(),
+                    theirs.getLacksEntries()));
         });
     }
 
@@ -358,7 +367,13 @@ final class Exchange {
         ended = true;
         boolean peerSuspect = theirs.getSuspect() || repairs.damagedThere();
         done.accept(new End.Complete(
-                0, counts, theirs.getRepairedUpTo(), peerSuspect, repairs.repaired(), theirs.getApplied()));
+                0,
+                counts,
+                theirs.getRepairedUpTo(),
+                peerSuspect,
+                repairs.repaired(),
+                theirs.getApplied(),
+                theirs.getLacksEntries()));
     }
 
     // --- queries, also by the descent

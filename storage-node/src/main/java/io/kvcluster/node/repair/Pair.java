@@ -32,6 +32,9 @@ final class Pair {
 
     boolean vouched;
 
+    /** As {@code vouched}, and the other's records included every Raft write from before the move. */
+    boolean proved;
+
     Pair(String storeId, long dueNanos) {
         this.storeId = storeId;
         this.dueNanos = dueNanos;
@@ -42,5 +45,6 @@ final class Pair {
         covered = 0;
         met = false;
         vouched = false;
+        proved = false;
     }
 }

@@ -213,7 +213,7 @@ final class PartitionRepair {
                 if (pair.met) {
                     met.add(pair.storeId);
                 }
-                if (pair.vouched) {
+                if (pair.proved) {
                     vouched.add(pair.storeId);
                 }
             }
@@ -264,10 +264,10 @@ final class PartitionRepair {
         pair.lastEndMillis = setup.clock().wallMillis();
         pair.met = true;
         pair.vouched |= !end.peerSuspect();
-        if (!pair.vouched && (suspect() || proves(ring))) {
-            calendar.failed(
-                    pair); // it counts when the other does not doubt its copy any more, and no message tells when that
-            // is
+        pair.proved |= !end.peerSuspect() && !end.peerLacksEntries();
+        if ((suspect() && !pair.vouched) || (proves(ring) && !pair.proved)) {
+            // No message reports when the other replica becomes complete, so the exchange is retried.
+            calendar.failed(pair);
         } else {
             calendar.ended(pair);
         }

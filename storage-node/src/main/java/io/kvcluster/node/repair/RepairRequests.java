@@ -125,10 +125,16 @@ final class RepairRequests {
                 side.now() - lag,
                 covered -> request.answer(PeerMessage.newBuilder()
                         .setExchangeAnswer(standing(partition)
+                                .setLacksEntries(lacksEntries(partition))
                                 .setCovered(covered)
                                 .setLeaves(side.tree().leaves())
                                 .setKeys(side.keys())
                                 .setRoot(side.tree().root()))));
+    }
+
+    private boolean lacksEntries(PartitionRepair partition) {
+        return partition.movesNow()
+                && setup.groups().lacksEntriesBefore(partition.partition(), partition.changedEpochNow());
     }
 
     private ExchangeAnswer.Builder standing(PartitionRepair partition) {

@@ -261,6 +261,10 @@ public final class GroupSide {
         return copy.store().repairedUpTo(copy.partition());
     }
 
+    boolean hasEntry(Key key) {
+        return ahead.has(key);
+    }
+
     boolean claims(Key key) {
         return ahead.has(key) || held.containsKey(key);
     }

@@ -5,6 +5,7 @@ import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordMeta;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -110,6 +111,16 @@ public final class PartitionReplica {
         } else {
             changes.whenDurable(key, () -> reads.read(key, fullLimit, known, listener));
         }
+    }
+
+    /**
+     * The generation that a read reports for the key. A key with a Raft entry counts as fenced even if this replica has no fence, for example
+     * because it joined after the takeover: the entry may be committed.
+     */
+    public int generation(Key key, Held held) {
+        RecordMeta meta = held.meta();
+        int stored = meta == null ? 0 : meta.generation();
+        return stored == 0 && group.hasEntry(key) ? KeyRecord.FENCED : stored;
     }
 
     /** A page of the keys that are durably held, in their order, whatever their records say. */

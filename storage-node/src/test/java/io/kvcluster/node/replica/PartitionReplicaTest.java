@@ -14,6 +14,7 @@ import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
+import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.Sibling;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Move;
@@ -25,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -944,5 +946,26 @@ class PartitionReplicaTest {
         loop.runAll();
         assertThat(told.heard).containsExactly("CANNOT_SAY");
         assertThat(replica.repair().corrupt().take()).isEqualTo(KEY);
+    }
+
+    @Test
+    void aKeyWithAnUncommittedRaftEntryIsReportedAsFencedWithoutAFence() {
+        replica.group().follow(new GroupSide.Ahead() {
+            @Override
+            public boolean has(Key key) {
+                return key.equals(KEY);
+            }
+
+            @Override
+            public Held committed(Key key) {
+                return null;
+            }
+
+            @Override
+            public void each(BiConsumer<Key, RecordMeta> record) {}
+        });
+
+        assertThat(replica.generation(KEY, Held.NOTHING)).isEqualTo(KeyRecord.FENCED);
+        assertThat(replica.generation(Key.of("another"), Held.NOTHING)).isZero();
     }
 }
