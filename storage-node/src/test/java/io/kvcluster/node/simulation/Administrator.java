@@ -4,10 +4,13 @@ import io.kvcluster.node.NodeCore;
 import io.kvcluster.proto.admin.PartitionHealth;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.ForcedRecovery;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -83,7 +86,18 @@ final class Administrator {
             }
         }
         IntStream.range(0, ring.partitions()).filter(losses::lostStoreOf).forEach(accepted::add);
+        accepted.addAll(
+                ForcedRecovery.preview(ring, lost, incompleteReplicas(ring)).mayLoseWrites());
         operator.forceRecoveryWithout(lost);
+    }
+
+    /** By store ID. The preview that an administrator confirms is computed from these reports, whether or not a group is leaderless yet. */
+    private Map<String, List<Integer>> incompleteReplicas(Ring ring) {
+        return ring.members().stream()
+                .filter(this::runs)
+                .collect(Collectors.toMap(
+                        Member::getStoreId,
+                        member -> cluster.machine(member.getName()).health().getIncompleteList()));
     }
 
     /** All voters are up and report no leader, and too few of them are complete to prove that a candidate has every committed entry. */
