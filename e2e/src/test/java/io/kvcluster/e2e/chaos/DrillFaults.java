@@ -179,6 +179,7 @@ final class DrillFaults {
     private RecoveryCheck.Result fullDisks(List<String> pods) {
         List<String> keys = new ArrayList<>(write(Level.STRONG));
         keys.addAll(write(Level.QUORUM));
+        awaitEqualReplicas(); // the repair after the previous drill needs space
         pods.forEach(target::fillDisk);
         duringFault(() -> {
             KeySweep sweep = sweep();

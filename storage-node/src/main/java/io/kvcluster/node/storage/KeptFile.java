@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.seams.Disk;
+import io.kvcluster.node.seams.DiskFullException;
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.SmallFile;
@@ -29,6 +30,7 @@ final class KeptFile<T> {
     private final Supplier<T> contents;
     private final Consumer<T> written;
     private List<Runnable> waiting = new ArrayList<>();
+    private Runnable whenFull = () -> {};
     private boolean busy;
     private volatile boolean saved = true;
 
@@ -43,6 +45,11 @@ final class KeptFile<T> {
         this.worker = worker;
         this.contents = contents;
         this.written = written;
+    }
+
+    /** Runs the task on the loop each time that a write fails for lack of space. */
+    void whenFull(Runnable task) {
+        whenFull = task;
     }
 
     /** The disk has all that was to be saved. Any thread. */
@@ -75,7 +82,12 @@ final class KeptFile<T> {
             loop.post(() -> written(now, saving));
         } catch (IOException failed) {
             log.warn("File {} could not be saved, and what depends on it waits; trying again", name, failed);
-            loop.post(() -> retry(saving));
+            loop.post(() -> {
+                if (failed instanceof DiskFullException) {
+                    whenFull.run();
+                }
+                retry(saving);
+            });
         }
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * The partitions that lost records which nobody can name, kept across restarts. Damage that was found before and whose suspicion
  * was ended since does not come back when the same segment is read again.
  *
- * <p><b>Must</b>: a partition is suspect from the moment at which that is wanted, and trusted only when the disk says so; a caller that
+ * <p><b>Must</b>: a partition is suspect from the moment at which that is wanted, and trusted only when the disk says so or is full; a caller that
  * changes it goes on when the disk has the change. Else a store that empties a partition and is killed would come back empty and trusted.
  * The log's loop owns it; any thread reads what it published.
  */
@@ -119,6 +119,7 @@ final class Suspects {
         this.published = saved.bits();
         this.damaged = saved.damagedBits();
         this.file = new KeptFile<>(NAME, disk, loop, worker, () -> wanted, this::written);
+        file.whenFull(this::trustWithoutSaving);
     }
 
     static Saved read(Disk disk) throws IOException, StoreException {
@@ -176,6 +177,12 @@ final class Suspects {
 
     private void written(Saved now) {
         durable = now;
+        publish();
+    }
+
+    /** A full disk must not keep a repaired partition from serving reads. The file still lists it, so a restart only repeats the repair. */
+    private void trustWithoutSaving() {
+        durable = wanted;
         publish();
     }
 

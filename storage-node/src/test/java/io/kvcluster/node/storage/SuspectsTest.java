@@ -87,4 +87,24 @@ class SuspectsTest {
         SimulatedStore again = SimulatedStore.ready(disk);
         assertThat(again.store.report().suspectPartitions()).isZero();
     }
+
+    @Test
+    void aRepairedPartitionIsTrustedOnAFullDiskAndSuspectAgainAfterARestart() throws StoreException {
+        SimulatedStore node = SimulatedStore.ready(disk);
+        boolean[] distrusted = {false};
+        node.store.distrust(1, node.loop(1), () -> distrusted[0] = true);
+        node.environment.runUntil(() -> distrusted[0]);
+        long capacity = disk.totalBytes();
+        disk.capacity(capacity - disk.freeBytes());
+
+        boolean[] durable = {false};
+        node.store.clearSuspicion(1, node.loop(1), () -> durable[0] = true);
+        node.environment.runFor(500_000_000L);
+
+        assertThat(node.store.suspect(1)).isFalse();
+        assertThat(durable[0]).isFalse();
+        disk.processEnded();
+        disk.capacity(capacity);
+        assertThat(SimulatedStore.ready(disk).store.suspect(1)).isTrue();
+    }
 }
