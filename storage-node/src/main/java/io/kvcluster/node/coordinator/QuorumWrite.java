@@ -175,7 +175,7 @@ final class QuorumWrite extends Operation implements StampListener {
     /**
      * What the group took over is all that it will ever know of the quorums' writes. Either this one was among them, or it never takes effect, and is
      * begun anew. A context that does not name it proves nothing when others had the time to see and to replace it: they may have known only the
-     * replacement.
+     * replacement. A replacement has a later timestamp, so there was none if the whole context is older.
      */
     private void takenOver(Outcome outcome) {
         KeyRecord record = stamped;
@@ -189,7 +189,7 @@ final class QuorumWrite extends Operation implements StampListener {
             finish(perhapsTakenOver());
         } else if (known.covers(dot) || isHeldByMajority()) {
             finish(applied(record));
-        } else if (repeated) {
+        } else if (repeated && known.greatestHlc() >= dot.hlc()) {
             finish(perhapsTakenOver());
         } else {
             leaveToGroup();
