@@ -968,4 +968,17 @@ class PartitionReplicaTest {
         assertThat(replica.generation(KEY, Held.NOTHING)).isEqualTo(KeyRecord.FENCED);
         assertThat(replica.generation(Key.of("another"), Held.NOTHING)).isZero();
     }
+
+    @Test
+    void aFencedKeyRefusesTheWriteBackOfARead() {
+        replica.group().fence(KEY, 1, new Told());
+        loop.runAll();
+        KeyRecord record = record(5_000, "a");
+        Told writtenBack = new Told();
+
+        replica.writeBack(KEY, record, RecordCodec.encode(record), 1, true, writtenBack);
+        loop.runAll();
+
+        assertThat(writtenBack.heard).containsExactly("OWNED");
+    }
 }

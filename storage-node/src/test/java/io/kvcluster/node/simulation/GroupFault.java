@@ -18,23 +18,25 @@ import java.util.function.BiFunction;
 /** The rules by which groups and quorums decide on the same keys, each with one taken away. */
 enum GroupFault {
     QUORUMS_WRITE_OWNED_KEYS(without(OwnershipRule.REFUSE_WRITES)),
-    QUORUMS_WRITE_BACK_OWNED_KEYS(without(OwnershipRule.REFUSE_WRITE_BACKS), 1856),
+    QUORUMS_WRITE_BACK_OWNED_KEYS(without(OwnershipRule.REFUSE_WRITE_BACKS)),
     QUORUMS_READ_OWNED_KEYS(coordinated(WeakenedCoordination::readsOwnedKeys)),
     SKIP_VERSION_QUESTION(coordinated(WeakenedCoordination::withoutVersionQuestion)),
     DENY_A_FENCED_WRITE(coordinated(WeakenedCoordination::deniesFencedWrites)),
-    COLLECT_OWNED_KEYS(new NodeRules() {
-        @Override
-        public boolean keeps(OwnershipRule rule) {
-            return rule != OwnershipRule.NEVER_COLLECT;
-        }
+    COLLECT_OWNED_KEYS(
+            new NodeRules() {
+                @Override
+                public boolean keeps(OwnershipRule rule) {
+                    return rule != OwnershipRule.NEVER_COLLECT;
+                }
 
-        /** Repair itself looks only where it has counted tombstones of quorums. */
-        @Override
-        public Repair repair(RepairSetup setup, RepairEvents events) {
-            ForgetsByTimer.collectForEver(setup.sides());
-            return new Repair(setup, events);
-        }
-    }),
+                /** Repair itself looks only where it has counted tombstones of quorums. */
+                @Override
+                public Repair repair(RepairSetup setup, RepairEvents events) {
+                    ForgetsByTimer.collectForEver(setup.sides());
+                    return new Repair(setup, events);
+                }
+            },
+            454),
     FORGET_FENCES(
             new NodeRules() {
                 @Override
