@@ -299,16 +299,19 @@ final class QuorumWrite extends Operation implements StampListener {
 
     @Override
     void finish(Outcome outcome) {
-        if (missedHere && !isOver()) {
+        if (isOver()) {
+            return;
+        }
+        if (missedHere) {
             for (int replica = 0; replica < replication.replicas().size(); replica++) {
                 if (hasAcknowledged(replica)) {
                     differs(replica);
                 }
             }
         }
-        boolean wasOver = isOver();
+
         super.finish(outcome);
-        for (int replica = 0; !wasOver && replica < replication.replicas().size(); replica++) {
+        for (int replica = 0; replica < replication.replicas().size(); replica++) {
             hintIfTooLate(replica);
         }
     }

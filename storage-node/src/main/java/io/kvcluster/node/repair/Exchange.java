@@ -332,14 +332,7 @@ final class Exchange {
             partition
                     .watermark()
                     .heard(pair.storeId, message.getExchangeDoneAnswer().getCoveredWithAll());
-            done.accept(new End.Complete(
-                    covered,
-                    counts,
-                    theirs.getRepairedUpTo(),
-                    theirs.getSuspect(),
-                    repairs.repaired(),
-                    theirs.getApplied(),
-                    theirs.getLacksEntries()));
+            complete(covered, theirs.getSuspect());
         });
     }
 
@@ -365,9 +358,12 @@ final class Exchange {
             return;
         }
         ended = true;
-        boolean peerSuspect = theirs.getSuspect() || repairs.damagedThere();
+        complete(0, theirs.getSuspect() || repairs.damagedThere());
+    }
+
+    private void complete(long coveredUpTo, boolean peerSuspect) {
         done.accept(new End.Complete(
-                0,
+                coveredUpTo,
                 counts,
                 theirs.getRepairedUpTo(),
                 peerSuspect,

@@ -31,7 +31,10 @@ final class Suspects {
 
     private final int partitions;
     private final KeptFile<Saved> file;
-    private Saved durable;
+
+    /** The state that the disk holds, or that it would hold if it were not full. */
+    private Saved settled;
+
     private volatile Saved wanted;
     private volatile BitSet published;
     private volatile BitSet damaged;
@@ -115,7 +118,7 @@ final class Suspects {
     Suspects(Disk disk, int partitions, Saved saved, Loop loop, Worker worker) {
         this.partitions = partitions;
         this.wanted = saved;
-        this.durable = saved;
+        this.settled = saved;
         this.published = saved.bits();
         this.damaged = saved.damagedBits();
         this.file = new KeptFile<>(NAME, disk, loop, worker, () -> wanted, this::written);
@@ -176,19 +179,19 @@ final class Suspects {
     }
 
     private void written(Saved now) {
-        durable = now;
+        settled = now;
         publish();
     }
 
     /** A full disk must not keep a repaired partition from serving reads. The file still lists it, so a restart only repeats the repair. */
     private void trustWithoutSaving() {
-        durable = wanted;
+        settled = wanted;
         publish();
     }
 
     private void publish() {
-        damaged = union(wanted.damagedBits(), durable.damagedBits());
-        published = union(wanted.bits(), durable.bits());
+        damaged = union(wanted.damagedBits(), settled.damagedBits());
+        published = union(wanted.bits(), settled.bits());
     }
 
     private static BitSet union(BitSet into, BitSet other) {

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** A group takes a key over while a replica still lacks a write of a quorum: that write takes effect once. */
 class TakenOverWriteTest {
+    private static final long MILLIS = 1_000_000;
+
     /**
      * Who replaces the replacement knows nothing of the first write, and neither do those that the group asks: the key's context does not name it
      * any more.
@@ -44,6 +46,33 @@ class TakenOverWriteTest {
 
         applied(first.get());
         assertThat(script.get(leads, key, ConsistencyLevel.STRONG)).containsExactly("fourth");
+    }
+
+    /** The write has a definite outcome, because no later write can have replaced it. */
+    @Test
+    void aResentWriteIsAppliedByTheLeaderIfTheKeyHasNoLaterVersion() {
+        MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
+        script.electLeaders();
+        Key key = script.keyOf(0);
+        SimMachine leader = script.leader(0);
+        SimMachine coordinator = script.othersThan(leader).getFirst();
+        List<SimMachine> others = script.othersThan(coordinator);
+        assertThat(script.put(coordinator, key, "old", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
+
+        // The version query completes after 50 ms. The write is lost in flight, and is sent again after the takeover.
+        others.forEach(other -> script.cluster.network.slow(coordinator.name, other.name, 50 * MILLIS));
+        AtomicReference<Outcome> outcome = script.begin(coordinator, key, "new", ConsistencyLevel.QUORUM);
+        script.cluster.world.runForMillis(75);
+        script.cut(coordinator, others);
+        others.forEach(other -> script.cluster.network.breakLinks(coordinator.name, other.name));
+        assertThat(script.get(coordinator, key, ConsistencyLevel.LOCAL)).containsExactly("new");
+        assertThat(script.putIfVersion(leader, key, "refused", 1)).isInstanceOf(Outcome.NotApplied.class);
+        assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("old");
+        script.heal();
+
+        script.await("the write ends", () -> outcome.get() != null);
+        assertThat(outcome.get()).isInstanceOf(Outcome.Applied.class);
+        assertThat(script.get(leader, key, ConsistencyLevel.STRONG)).containsExactly("new");
     }
 
     private static void applied(Outcome outcome) {
