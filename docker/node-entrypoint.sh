@@ -11,7 +11,7 @@
 set -eu
 limit=$(cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null || echo max)
 case "$limit" in max | "" | *[!0-9]*) limit=1073741824 ;; esac
-[ "$limit" -gt 68719476736 ] && limit=1073741824 # no limit in cgroup v1 is a huge number
+[ "$limit" -gt 1125899906842624 ] && limit=1073741824 # cgroup v1 reports no limit as a number near 2^63
 mib=$((limit / 1048576))
 heap=$((mib * 40 / 100))
 [ "$heap" -lt 96 ] && heap=96
@@ -30,9 +30,14 @@ if [ -n "${OTEL_EXPORTER_OTLP_ENDPOINT:-}" ]; then
 fi
 cache="" # the JVM takes none together with an agent
 if [ -z "$agent" ] && [ -f /app/start.cache ]; then cache="-XX:AOTCache=/app/start.cache"; fi
+# The AOT cache must contain no machine code: the JVM would run it on a CPU that lacks features of the build machine.
+portable="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
+# The JVM refuses to start with two collectors.
+collector=-XX:+UseSerialGC
+case "${JAVA_OPTS:-}" in *-XX:+Use*GC | *-XX:+Use*GC\ *) collector="" ;; esac
 echo "event=start memoryLimitMiB=$mib heapMiB=$heap directMiB=$direct metaspaceMiB=$metaspace codeMiB=96 tracing=${agent:+on}"
 # shellcheck disable=SC2086
-exec java "-Xms${heap}m" "-Xmx${heap}m" "-XX:MaxDirectMemorySize=${direct}m" -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError \
+exec java "-Xms${heap}m" "-Xmx${heap}m" "-XX:MaxDirectMemorySize=${direct}m" $collector -XX:+ExitOnOutOfMemoryError \
     "-XX:MaxMetaspaceSize=${metaspace}m" -XX:ReservedCodeCacheSize=96m \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-    $memory $network $compiler -Djava.io.tmpdir=/tmp $agent $cache ${JAVA_OPTS:-} -cp "/app/storage-node.jar:/app/lib/*" io.kvcluster.node.NodeMain "$@"
+    $memory $network $compiler -Djava.io.tmpdir=/tmp $portable $agent $cache ${JAVA_OPTS:-} -cp "$(cat /app/classpath)" io.kvcluster.node.NodeMain "$@"

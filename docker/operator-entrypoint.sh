@@ -5,7 +5,12 @@ agent=""
 if [ -n "${OTEL_EXPORTER_OTLP_ENDPOINT:-}" ]; then agent="-javaagent:/app/opentelemetry-javaagent.jar"; fi
 cache="" # the JVM takes none together with an agent
 if [ -z "$agent" ] && [ -f /app/start.cache ]; then cache="-XX:AOTCache=/app/start.cache"; fi
+# The AOT cache must contain no machine code: the JVM would run it on a CPU that lacks features of the build machine.
+portable="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
+# The JVM refuses to start with two collectors.
+collector=-XX:+UseSerialGC
+case "${JAVA_OPTS:-}" in *-XX:+Use*GC | *-XX:+Use*GC\ *) collector="" ;; esac
 # shellcheck disable=SC2086
-exec java -XX:MaxRAMPercentage=50 -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError --enable-native-access=ALL-UNNAMED \
-    --sun-misc-unsafe-memory-access=allow -Djava.io.tmpdir=/tmp $agent $cache ${JAVA_OPTS:-} \
-    -cp "/app/operator.jar:/app/lib/*" io.kvcluster.operator.OperatorMain "$@"
+exec java -XX:MaxRAMPercentage=50 $collector -XX:+ExitOnOutOfMemoryError --enable-native-access=ALL-UNNAMED \
+    --sun-misc-unsafe-memory-access=allow -Djava.io.tmpdir=/tmp $portable $agent $cache ${JAVA_OPTS:-} \
+    -cp "$(cat /app/classpath)" io.kvcluster.operator.OperatorMain "$@"

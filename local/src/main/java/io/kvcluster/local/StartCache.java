@@ -24,6 +24,9 @@ final class StartCache {
     /** File with the output of the program, in the folder of its rehearsal. */
     static final String OUTPUT = "output";
 
+    /** Keeps machine code out of the cache, because the JVM would run it on a CPU that lacks features of the build machine. */
+    private static final List<String> PORTABLE = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching");
+
     /** The collector must be the one of the later starts. */
     private static final List<String> FLAGS = List.of("-Xmx256m", "-XX:+UseSerialGC");
 
@@ -65,6 +68,7 @@ final class StartCache {
             List<String> java = new ArrayList<>();
             java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             java.addAll(FLAGS);
+            java.addAll(PORTABLE);
             java.add("-XX:AOTCacheOutput=" + made);
             boolean succeeded = rehearsal.run(java, folder);
             if (succeeded && Files.exists(made)) {

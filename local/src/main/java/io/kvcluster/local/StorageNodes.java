@@ -27,6 +27,8 @@ public final class StorageNodes {
             "-XX:InlineSmallCode=800",
             "-XX:FreqInlineSize=200",
             "-XX:Tier2InvokeNotifyFreqLog=13",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTAdapterCaching",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-XX:+ExitOnOutOfMemoryError");
