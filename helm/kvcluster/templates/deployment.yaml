@@ -54,7 +54,7 @@ spec:
             - name: KV_CONSOLE_ANYWHERE
               value: {{ include "kvcluster.consoleAnywhere" . | quote }}
             - name: KV_PRIVILEGED_PODS
-              value: {{ .Values.podTemplates.privileged | quote }}
+              value: {{ dig "privileged" false (.Values.podTemplates | default dict) | quote }}
             - name: KV_OPERATOR_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: KV_OPERATOR_POD

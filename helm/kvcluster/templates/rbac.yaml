@@ -42,7 +42,7 @@
   verbs: [get]
 {{- end -}}
 {{- define "kvcluster.crdRule" -}}
-{{- if .Values.crd.upgrade -}}
+{{- if dig "upgrade" true (.Values.crd | default dict) -}}
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
   resourceNames: [kvclusters.kvcluster.io]
