@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.kvcluster.kubeapi.builtin.BuiltInKinds;
 import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.resource.DeleteOptions;
@@ -289,5 +292,20 @@ class LocalClusterTest {
         }
         LocalCluster.start(LocalConfig.of(folder, LocalConfig.Ports.FREE, List.of(), OperatorProcess.NONE))
                 .close();
+    }
+
+    @Test
+    void anInformerReceivesNonAsciiText() throws Exception {
+        String text = "caf\u00e9 \u20ac \ud83d\ude00";
+        try (TinyCluster tiny = TinyCluster.start(folder);
+                KubernetesClient client = tiny.cluster.client();
+                SharedIndexInformer<ConfigMap> informer =
+                        client.configMaps().inNamespace("default").inform()) {
+            tiny.create(BuiltInKinds.CONFIG_MAP, "{metadata: {name: first}, data: {text: " + text + "}}");
+            tiny.create(BuiltInKinds.CONFIG_MAP, "{metadata: {name: second}}");
+
+            TinyCluster.await().until(() -> informer.getStore().getByKey("default/second") != null);
+            assertThat(informer.getStore().getByKey("default/first").getData()).containsEntry("text", text);
+        }
     }
 }

@@ -1,6 +1,8 @@
 package io.kvcluster.kubeapi.http;
 
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.kubeapi.error.ApiError;
 import io.kvcluster.kubeapi.json.Json;
@@ -22,6 +24,9 @@ import java.util.function.Predicate;
 final class WatchStream {
     private static final Duration LONGEST = Duration.ofMinutes(60);
     private static final long BOOKMARK_SECONDS = 20;
+
+    /** The fabric8 client misreads multi-byte characters in a watch over plain HTTP, so they are escaped. */
+    private static final ObjectWriter ASCII = Json.MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
     private final Call call;
     private final ResourceKind kind;
@@ -166,7 +171,7 @@ final class WatchStream {
     private static void write(OutputStream out, String type, JsonNode object) throws IOException {
         ObjectNode event = Json.object().put("type", type);
         event.set("object", object);
-        out.write(Json.write(event));
+        out.write(ASCII.writeValueAsBytes(event));
         out.write('\n');
     }
 }

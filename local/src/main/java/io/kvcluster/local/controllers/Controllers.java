@@ -39,6 +39,7 @@ public final class Controllers implements AutoCloseable {
 
     /** @param volumes folder in which each bound claim gets a folder */
     public static Controllers start(Resources resources, Path volumes, Clock clock) {
+        VolumeLocations.correct(resources, volumes);
         return new Controllers(resources, volumes, clock);
     }
 

@@ -36,6 +36,7 @@ public final class ProcessTable {
     public void record(String pod, ProcessHandle process) throws IOException {
         ObjectNode entry = Json.object()
                 .put("pod", pod)
+                .put("folder", folder.toAbsolutePath().toString())
                 .put("pid", process.pid())
                 .put("startTicks", startTicks(process.pid()))
                 .put("boot", boot());
@@ -67,7 +68,16 @@ public final class ProcessTable {
         }
     }
 
-    private static Optional<ProcessHandle> living(JsonNode entry) throws IOException {
+    /** A copy of the state directory also lists the processes of the original. */
+    private boolean isCopied(JsonNode entry) throws IOException {
+        String recorded = Json.text(entry, "folder");
+        return !recorded.isEmpty() && Files.exists(Path.of(recorded)) && !Files.isSameFile(Path.of(recorded), folder);
+    }
+
+    private Optional<ProcessHandle> living(JsonNode entry) throws IOException {
+        if (isCopied(entry)) {
+            return Optional.empty();
+        }
         long pid = entry.path("pid").asLong();
         boolean same = Json.text(entry, "boot").equals(boot())
                 && !Json.text(entry, "startTicks").isEmpty()
