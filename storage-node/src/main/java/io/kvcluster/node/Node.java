@@ -11,6 +11,7 @@ import io.kvcluster.node.membership.MountedRing;
 import io.kvcluster.node.peer.GrpcTransport;
 import io.kvcluster.node.peer.PeerConfig;
 import io.kvcluster.node.repair.RepairConfig;
+import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.MetricsView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.RpcBackend;
@@ -98,7 +99,7 @@ final class Node {
         ClientAccess access = new ClientAccess();
         RpcLimits rpcLimits = RpcLimits.of(heap, EventLoops.directMemoryBytes());
         http = HttpServer.start(
-                at(config.httpPort()),
+                at(config.httpPort(), config.leaderHttpPort()),
                 new RpcBackend(info, access, access, access, access, health, page),
                 environment.clock(),
                 rpcLimits,
@@ -143,7 +144,7 @@ final class Node {
         access.open(core);
         RepairService repairs = new RepairService(info.name(), core.store(), core.repair(), metrics.repair());
         clients = ClientServer.start(
-                at(config.clientPort()),
+                at(config.clientPort(), config.leaderGrpcPort()),
                 eventLoops,
                 new RpcBackend(info, core.handler(), core.keys(), core.finder(), access, health, page),
                 repairs,
@@ -203,8 +204,12 @@ final class Node {
         return new MetricsView.Page(page.contentType(), page.body());
     }
 
-    private InetSocketAddress at(int port) {
-        return new InetSocketAddress(config.bindAddress(), port);
+    private ListenAddresses at(int port, int leaderPort) {
+        return new ListenAddresses(
+                new InetSocketAddress(config.bindAddress(), port),
+                leaderPort == 0
+                        ? Optional.empty()
+                        : Optional.of(new InetSocketAddress(config.bindAddress(), leaderPort)));
     }
 
     /** Drains clients within the grace, then ends the store in order. Blocks. Once. */

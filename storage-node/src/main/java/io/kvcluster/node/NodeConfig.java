@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param resolverDir jars with users' conflict resolvers; need not exist
  * @param durability when a write is acknowledged
  * @param loops core loops; partition p belongs to loop p mod loops
+ * @param leaderGrpcPort on which writes are forwarded to the single leader; 0 for none
+ * @param leaderHttpPort the same for HTTP
  * @param allowedOrigins of pages in browsers that may use the HTTP port, besides its own; in lower case
  * @param experimentFile faults that the node suffers on purpose; null, as always but in tests: none, and none can be made
  */
@@ -41,6 +43,8 @@ record NodeConfig(
         int clientPort,
         int peerPort,
         int httpPort,
+        int leaderGrpcPort,
+        int leaderHttpPort,
         Set<String> allowedOrigins) {
 
     private static final Pattern ORIGIN = Pattern.compile("https?://[^/\\s?#]+");
@@ -74,6 +78,8 @@ record NodeConfig(
                 read.number("KV_CLIENT_PORT", 50051, 0, 65_535),
                 read.number("KV_PEER_PORT", 50052, 0, 65_535),
                 read.number("KV_HTTP_PORT", 8080, 0, 65_535),
+                read.number("KV_LEADER_GRPC_PORT", 0, 0, 65_535),
+                read.number("KV_LEADER_HTTP_PORT", 0, 0, 65_535),
                 read.origins());
         if (!read.problems.isEmpty()) {
             throw new Invalid(read.problems);

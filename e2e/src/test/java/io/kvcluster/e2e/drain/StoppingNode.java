@@ -10,6 +10,7 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.ClusterView;
 import io.kvcluster.node.rpc.HealthView;
+import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.MetricsView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.RepairAccess;
@@ -63,7 +64,7 @@ final class StoppingNode implements AutoCloseable {
 
     private ClientServer start(int port) throws IOException {
         return ClientServer.start(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                ListenAddresses.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
                 eventLoops,
                 new RpcBackend(
                         new NodeInfo("drained", name, "test"),

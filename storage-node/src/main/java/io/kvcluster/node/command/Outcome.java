@@ -78,11 +78,16 @@ public sealed interface Outcome {
      * One value of a key. A tombstone among siblings is listed as deleted, with no bytes.
      *
      * @param holder has the value's {@code bytes} from {@code start} on, where the record was read, and is not to be changed
+     * @param expiresAtMillis since 1970; 0 for never
      */
-    record Version(long version, byte[] holder, int start, int bytes, boolean deleted) {
+    record Version(long version, byte[] holder, int start, int bytes, boolean deleted, long expiresAtMillis) {
         /** @param value not to be changed */
         public Version(long version, byte[] value, boolean deleted) {
-            this(version, value, 0, value.length, deleted);
+            this(version, value, deleted, 0);
+        }
+
+        public Version(long version, byte[] value, boolean deleted, long expiresAtMillis) {
+            this(version, value, 0, value.length, deleted, expiresAtMillis);
         }
 
         /** Not to be changed. */

@@ -11,22 +11,39 @@ import org.jspecify.annotations.Nullable;
  * @param requestId the client's name for the request, for logs and traces; may be empty
  * @param forwarded another node passed it on: it is coordinated here or refused, never passed on again
  * @param condition of a write; null for none
+ * @param forwardToLeader in single-leader mode, a follower forwards a write instead of refusing it
  */
 public record RequestContext(
         @Nullable ConsistencyLevel level,
         long deadlineNanos,
         String requestId,
         boolean forwarded,
-        @Nullable Condition condition) {
+        @Nullable Condition condition,
+        boolean forwardToLeader) {
+
+    public RequestContext(
+            @Nullable ConsistencyLevel level,
+            long deadlineNanos,
+            String requestId,
+            boolean forwarded,
+            @Nullable Condition condition) {
+        this(level, deadlineNanos, requestId, forwarded, condition, false);
+    }
+
+    RequestContext forwardingToLeader() {
+        return new RequestContext(level, deadlineNanos, requestId, forwarded, condition, true);
+    }
 
     /** The same options, with the condition of one of its operations. */
     public RequestContext under(@Nullable Condition its) {
-        return its == null ? this : new RequestContext(level, deadlineNanos, requestId, forwarded, its);
+        return its == null
+                ? this
+                : new RequestContext(level, deadlineNanos, requestId, forwarded, its, forwardToLeader);
     }
 
     /** The same options at another level. */
     public RequestContext at(ConsistencyLevel other) {
-        return new RequestContext(other, deadlineNanos, requestId, forwarded, condition);
+        return new RequestContext(other, deadlineNanos, requestId, forwarded, condition, forwardToLeader);
     }
 
     /** The write is applied only if this holds of the key. */

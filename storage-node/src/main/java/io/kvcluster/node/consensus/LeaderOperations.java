@@ -1,5 +1,6 @@
 package io.kvcluster.node.consensus;
 
+import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.command.RequestContext.Condition;
@@ -74,7 +75,7 @@ final class LeaderOperations {
             confirmMismatch(write, condition, answer);
             return;
         }
-        Optional<KeyRecord> record = group.copy().written(current, write.value(), write.ttlMillis());
+        Optional<KeyRecord> record = group.copy().written(current, write.value(), write.expiry());
         if (record.isEmpty()) {
             whenStampsAreReady(current, () -> write(write, answer));
             return;
@@ -307,7 +308,7 @@ final class LeaderOperations {
             if (isRefused(answer, group.writeObstacle(false))) {
                 return;
             }
-            Optional<KeyRecord> deleted = group.copy().written(current, null, 0);
+            Optional<KeyRecord> deleted = group.copy().written(current, null, Expiry.NEVER);
             if (deleted.isEmpty()) {
                 whenStampsAreReady(current, () -> group.run(again));
                 return;
@@ -401,7 +402,7 @@ final class LeaderOperations {
                     && policies.get().equals(ConflictPolicy.LAST_WRITER_WINS);
             RecordMeta meta = held == null ? null : held.meta();
             if (may && meta != null && meta.generation() == KeyRecord.OWNED && version(meta) == 0) {
-                Optional<KeyRecord> gone = group.copy().written(meta, null, 0);
+                Optional<KeyRecord> gone = group.copy().written(meta, null, Expiry.NEVER);
                 if (gone.isPresent()) {
                     group.propose(key, gone.get().of(KeyRecord.RELEASED), NOBODY_WAITS);
                 } else {
@@ -486,7 +487,7 @@ final class LeaderOperations {
     /** Nothing gets a stamp too: without one, what some store kept of it would beat a write of years later. Empty while no stamp may be given. */
     private Optional<KeyRecord> adopted(KeyRecord merged) {
         return merged.siblings().isEmpty()
-                ? group.copy().written(merged.meta(), null, 0)
+                ? group.copy().written(merged.meta(), null, Expiry.NEVER)
                 : Optional.of(merged.of(KeyRecord.OWNED));
     }
 

@@ -24,6 +24,9 @@ final class Execution implements Runnable {
     /** The partition's group decides on the key. */
     private boolean owned;
 
+    /** A lookup on behalf of another execution, which is not an operation of a client. */
+    private boolean internal;
+
     /** @param level the one asked for, or the ring's */
     Execution(
             Coordinator coordinator,
@@ -120,6 +123,7 @@ final class Execution implements Runnable {
         Command.Get look = new Command.Get(command.key(), command.request());
         Execution asks = new Execution(coordinator, lane, look, level, partition, OperationTrace.NONE, then);
         asks.owned = true;
+        asks.internal = true;
         asks.run();
     }
 
@@ -132,7 +136,10 @@ final class Execution implements Runnable {
     void end(Outcome outcome) {
         lane.leave();
         Replication.Node node = coordinator.node;
-        node.events().finished(level, kind(), outcome, node.clock().nanos() - startedNanos);
+        // Only the node that received an operation from the client counts it.
+        if (!internal && !command.request().forwarded()) {
+            node.events().finished(level, kind(), outcome, node.clock().nanos() - startedNanos);
+        }
         trace.finished(level, outcome);
         done.accept(outcome);
     }

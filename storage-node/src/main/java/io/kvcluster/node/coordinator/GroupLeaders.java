@@ -1,5 +1,6 @@
 package io.kvcluster.node.coordinator;
 
+import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.version.KeyRecord;
@@ -34,11 +35,11 @@ public interface GroupLeaders {
     /** Only the leader does it. */
     void write(int partition, Write write, Answer answer);
 
-    /** @param value null deletes. @param ttlMillis 0 for never */
+    /** @param value null deletes.  */
     record Write(
             Key key,
             byte @Nullable [] value,
-            long ttlMillis,
+            Expiry expiry,
             @Nullable Condition condition) {}
 
     /** Receives one outcome, unless it is abandoned first. A write whose leader lost its place may wait long. */

@@ -2,6 +2,7 @@ package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.peer.AnswerListener;
@@ -114,17 +115,17 @@ final class LeaderOperation implements GroupLeaders.Answer {
         execution.trace().asked(node.name(), OperationTrace.Step.LEAD);
         switch (execution.command()) {
             case Command.Get get -> groups.read(execution.partition(), get.key(), this);
-            case Command.Put put -> write(put.value(), put.ttlMillis());
-            case Command.Delete _ -> write(null, 0);
+            case Command.Put put -> write(put.value(), put.expiry());
+            case Command.Delete _ -> write(null, Expiry.NEVER);
         }
     }
 
-    private void write(byte @Nullable [] value, long ttlMillis) {
+    private void write(byte @Nullable [] value, Expiry expiry) {
         Command command = execution.command();
         groups.write(
                 execution.partition(),
                 new GroupLeaders.Write(
-                        command.key(), value, ttlMillis, command.request().condition()),
+                        command.key(), value, expiry, command.request().condition()),
                 this);
     }
 

@@ -2,6 +2,7 @@ package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.replica.ClientWrite;
@@ -40,8 +41,8 @@ final class QuorumProtocol implements Protocol {
                 Replication.of(node, ring, partition, replicas.get(partition), execution.loop(), execution.trace());
         switch (execution.command()) {
             case Command.Get _ -> new QuorumRead(execution, replication, policies).start();
-            case Command.Put put -> write(execution, replication, put.value(), put.contextToken(), put.ttlMillis());
-            case Command.Delete delete -> write(execution, replication, null, delete.contextToken(), 0);
+            case Command.Put put -> write(execution, replication, put.value(), put.contextToken(), put.expiry());
+            case Command.Delete delete -> write(execution, replication, null, delete.contextToken(), Expiry.NEVER);
         }
     }
 
@@ -61,11 +62,7 @@ final class QuorumProtocol implements Protocol {
     }
 
     private void write(
-            Execution execution,
-            Replication replication,
-            byte @Nullable [] value,
-            byte[] contextToken,
-            long ttlMillis) {
+            Execution execution, Replication replication, byte @Nullable [] value, byte[] contextToken, Expiry expiry) {
         switch (node.contexts().given(execution.command().key(), contextToken)) {
             case Contexts.Given.Invalid invalid ->
                 execution.end(new Outcome.NotApplied(Reason.INVALID_CONTEXT, false, invalid.why()));
@@ -74,7 +71,7 @@ final class QuorumProtocol implements Protocol {
                         .write(
                                 replication,
                                 execution.command().key(),
-                                new ClientWrite(value, valid.context(), ttlMillis, Context.EMPTY, valid.unvouched()),
+                                new ClientWrite(value, valid.context(), expiry, Context.EMPTY, valid.unvouched()),
                                 write -> new QuorumWrite(execution, replication, write).start());
         }
     }

@@ -52,7 +52,8 @@ final class RecordContexts implements Contexts {
     private static Outcome.Version version(Sibling sibling, long nowMillis) {
         long version = sibling.dot().hlc();
         return sibling.isLive(nowMillis)
-                ? new Outcome.Version(version, sibling.holder(), sibling.start(), sibling.valueBytes(), false)
+                ? new Outcome.Version(
+                        version, sibling.holder(), sibling.start(), sibling.valueBytes(), false, sibling.expiryMillis())
                 : new Outcome.Version(version, NO_BYTES, true);
     }
 

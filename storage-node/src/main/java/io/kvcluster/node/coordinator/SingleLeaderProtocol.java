@@ -5,9 +5,8 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.ring.Ring;
 
 /**
- * A partition whose writes all go through one leader, which clients ask themselves: a follower refuses them and names it. While the partition
- * gets or loses its single leader, followers pass writes on, so that no client notices. Reads at the levels below quorum show what the replica
- * that was asked has applied.
+ * Serves a partition in single-leader mode. A follower refuses a write and names the leader, unless the request asks for forwarding or the
+ * partition is moving or changing its mode. Reads below level quorum return what the local replica has applied.
  */
 final class SingleLeaderProtocol implements Protocol {
     private final Replication.Node node;
@@ -27,7 +26,9 @@ final class SingleLeaderProtocol implements Protocol {
             quorums.serve(execution, ring);
         } else {
             boolean settled = ring.hasSingleLeader(execution.partition()) && !ring.moves(execution.partition());
-            new LeaderOperation(execution, node, groups, !read && settled).start();
+            boolean leaderOnly =
+                    !read && settled && !execution.command().request().forwardToLeader();
+            new LeaderOperation(execution, node, groups, leaderOnly).start();
         }
     }
 

@@ -133,7 +133,13 @@ final class StoredRecordScan {
     }
 
     private static Outcome.Version value(Sibling sibling) {
-        return new Outcome.Version(sibling.dot().hlc(), sibling.holder(), sibling.start(), sibling.valueBytes(), false);
+        return new Outcome.Version(
+                sibling.dot().hlc(),
+                sibling.holder(),
+                sibling.start(),
+                sibling.valueBytes(),
+                false,
+                sibling.expiryMillis());
     }
 
     private void addUnreadable(Key key) {

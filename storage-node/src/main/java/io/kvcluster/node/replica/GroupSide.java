@@ -1,5 +1,6 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
@@ -266,7 +267,7 @@ public final class GroupSide {
     }
 
     boolean claims(Key key) {
-        return ahead.has(key) || held.containsKey(key);
+        return hasEntry(key) || held.containsKey(key);
     }
 
     /** As {@link Ahead#committed}; null also when another replica gave the copy a later one: what is shown here does not go back. */
@@ -299,11 +300,11 @@ public final class GroupSide {
      * @param current null for none
      * @param value null deletes
      */
-    public Optional<KeyRecord> written(@Nullable RecordMeta current, byte @Nullable [] value, long ttlMillis) {
+    public Optional<KeyRecord> written(@Nullable RecordMeta current, byte @Nullable [] value, Expiry expiry) {
         Context before = current == null ? Context.EMPTY : current.context();
         Optional<Dot> dot = stamps.next(before.greatestHlc());
         return dot.map(given -> {
-            Sibling sibling = merging.sibling(value, ttlMillis, given);
+            Sibling sibling = merging.sibling(value, expiry, given);
             return new KeyRecord(KeyRecord.OWNED, List.of(sibling), before.with(given));
         });
     }

@@ -1,5 +1,6 @@
 package io.kvcluster.node.replica;
 
+import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
 import io.kvcluster.node.version.ConflictPolicy;
@@ -104,7 +105,7 @@ public final class Merging {
                 return new Decision.AwaitStamp(floor);
             }
             return switch (policy.write(
-                    current, sibling(write.value(), write.ttlMillis(), dot.get()), seen(policy, write))) {
+                    current, sibling(write.value(), write.expiry(), dot.get()), seen(policy, write))) {
                 case ConflictPolicy.Write.Written written -> {
                     if (written.record().siblings().size() > 1) {
                         events.kept(written.record().siblings().size() - 1);
@@ -128,14 +129,14 @@ public final class Merging {
     }
 
     /** @param value null deletes */
-    Sibling sibling(byte @Nullable [] value, long ttlMillis, Dot dot) {
+    Sibling sibling(byte @Nullable [] value, Expiry expiry, Dot dot) {
         if (value == null) {
             return Sibling.tombstone(dot);
         }
-        return ttlMillis == 0
+        return expiry.ttlMillis() == 0
                 ? Sibling.value(dot, value)
-                // a stamp may lag behind the clock while its reservation is late; a life time must not shrink by that
-                : Sibling.expiring(dot, value, Hlc.millis(Math.max(dot.hlc(), stamps.now())) + ttlMillis);
+                // A timestamp may lag behind the clock while its reservation is late, which must not shorten the TTL.
+                : Sibling.expiring(dot, value, expiry.from(Hlc.millis(Math.max(dot.hlc(), stamps.now()))));
     }
 
     /** What is held, without values when no value of it can survive the write; null when values are needed and not there. */

@@ -16,4 +16,16 @@ public record RpcBackend(
     public RpcBackend {
         handler = new GuardedHandler(handler);
     }
+
+    /** The backend of the ports behind the leader Service. */
+    public RpcBackend forwardingToLeader() {
+        return new RpcBackend(
+                info,
+                (command, done) -> handler.handle(command.forwardingToLeader(), done),
+                keys,
+                finder,
+                cluster,
+                health,
+                metrics);
+    }
 }

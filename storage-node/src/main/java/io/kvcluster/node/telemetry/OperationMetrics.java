@@ -2,6 +2,7 @@ package io.kvcluster.node.telemetry;
 
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
@@ -16,6 +17,7 @@ public final class OperationMetrics {
     private enum End {
         OK,
         NOT_FOUND,
+        CONDITION_FAILED,
         NOT_APPLIED,
         UNKNOWN
     }
@@ -34,7 +36,7 @@ public final class OperationMetrics {
     OperationMetrics(PrometheusRegistry registry) {
         Counter operations = Counter.builder()
                 .name("kvstore_operations_total")
-                .help("Client operations that this node coordinated")
+                .help("Operations that this node received from clients")
                 .labelNames("consistency_level", "operation", "outcome")
                 .withoutExemplars()
                 .register(registry);
@@ -90,7 +92,8 @@ public final class OperationMetrics {
                 }
                 yield End.NOT_FOUND;
             }
-            case Outcome.NotApplied _ -> End.NOT_APPLIED;
+            case Outcome.NotApplied refused ->
+                refused.reason() == Reason.VERSION_MISMATCH ? End.CONDITION_FAILED : End.NOT_APPLIED;
             case Outcome.Unknown _ -> End.UNKNOWN;
         };
     }

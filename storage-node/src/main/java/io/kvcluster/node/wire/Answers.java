@@ -45,6 +45,7 @@ public final class Answers {
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setValue(value(shown))
                 .setVersion(shown.version())
+                .setExpiresAtMillis(shown.expiresAtMillis())
                 .setContext(wrap(read.contextToken()))
                 .setServedBy(encode(read.service(), callerEpoch));
         if (read.siblings().size() > 1) {
@@ -86,7 +87,7 @@ public final class Answers {
     public static Outcome decode(GetResponse response) {
         List<Outcome.Version> siblings = response.getSiblingsCount() == 0
                 ? List.of(new Outcome.Version(
-                        response.getVersion(), response.getValue().toByteArray(), false))
+                        response.getVersion(), response.getValue().toByteArray(), false, response.getExpiresAtMillis()))
                 : response.getSiblingsList().stream().map(Answers::decode).toList();
         return new Outcome.Read(siblings, response.getContext().toByteArray(), decode(response.getServedBy()));
     }
@@ -121,11 +122,16 @@ public final class Answers {
                 .setValue(value(sibling))
                 .setVersion(sibling.version())
                 .setDeleted(sibling.deleted())
+                .setExpiresAtMillis(sibling.expiresAtMillis())
                 .build();
     }
 
     private static Outcome.Version decode(Sibling sibling) {
-        return new Outcome.Version(sibling.getVersion(), sibling.getValue().toByteArray(), sibling.getDeleted());
+        return new Outcome.Version(
+                sibling.getVersion(),
+                sibling.getValue().toByteArray(),
+                sibling.getDeleted(),
+                sibling.getExpiresAtMillis());
     }
 
     private static ServedBy encode(Outcome.Service service, long callerEpoch) {

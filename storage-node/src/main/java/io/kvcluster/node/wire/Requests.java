@@ -13,12 +13,16 @@ import io.kvcluster.proto.kv.BatchRequest;
 import io.kvcluster.proto.kv.DeleteRequest;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.PutRequest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Requests to commands, with all their rules checked, and back. Every decoder throws {@link RefusedException}. */
 public final class Requests {
+    private static final long LATEST_EXPIRY_MILLIS =
+            Instant.parse("9999-12-31T23:59:59Z").toEpochMilli();
+
     private Requests() {}
 
     /** @param deadlineNanos on the environment's monotonic clock */
@@ -43,9 +47,26 @@ public final class Requests {
                 deadlineNanos,
                 RequestRules.requestId("request_id", request.getRequestId()),
                 forwarded,
-                condition(request.hasIfVersion(), request.getIfVersion(), request.getIfExists()));
+                condition(request.hasIfVersion(), request.getIfVersion(), request.getIfExists()),
+                request.getForwardToLeader());
         long ttl = RequestRules.ttlMillis("ttl_millis", request.getTtlMillis());
-        return new Command.Put(key, value, token, ttl, context);
+        return new Command.Put(key, value, token, ttl, expiresAt(request), context);
+    }
+
+    private static long expiresAt(PutRequest request) {
+        long millis = request.getExpiresAtMillis();
+        if (millis != 0 && (millis < 0 || millis > LATEST_EXPIRY_MILLIS || request.getTtlMillis() == 0)) {
+            String value = Long.toUnsignedString(millis);
+            String rule = "before the year 10000, and given together with ttl_millis";
+            throw new InvalidRequest(
+                            Reason.INVALID_TTL,
+                            "expires_at_millis",
+                            value,
+                            rule,
+                            "expires_at_millis is " + value + ", but must be " + rule)
+                    .refused();
+        }
+        return millis;
     }
 
     /** @param deadlineNanos on the environment's monotonic clock */
@@ -57,7 +78,8 @@ public final class Requests {
                 deadlineNanos,
                 RequestRules.requestId("request_id", request.getRequestId()),
                 forwarded,
-                condition(request.hasIfVersion(), request.getIfVersion(), request.getIfExists()));
+                condition(request.hasIfVersion(), request.getIfVersion(), request.getIfExists()),
+                request.getForwardToLeader());
         return new Command.Delete(key, token, context);
     }
 
@@ -69,7 +91,8 @@ public final class Requests {
                 deadlineNanos,
                 RequestRules.requestId("request_id", request.getRequestId()),
                 false,
-                null);
+                null,
+                request.getForwardToLeader());
         long bytes = 0;
         for (BatchOperation operation : request.getOperationsList()) {
             bytes += size(operation);
@@ -112,7 +135,9 @@ public final class Requests {
                 .setValue(wrap(put.value()))
                 .setContext(wrap(put.contextToken()))
                 .setTtlMillis(put.ttlMillis())
+                .setExpiresAtMillis(put.expiresAtMillis())
                 .setConsistency(Levels.encode(put.request().level()))
+                .setForwardToLeader(put.request().forwardToLeader())
                 .setRequestId(put.request().requestId());
         switch (put.request().condition()) {
             case null -> {}
@@ -127,6 +152,7 @@ public final class Requests {
                 .setKey(wrap(delete.key().bytes()))
                 .setContext(wrap(delete.contextToken()))
                 .setConsistency(Levels.encode(delete.request().level()))
+                .setForwardToLeader(delete.request().forwardToLeader())
                 .setRequestId(delete.request().requestId());
         switch (delete.request().condition()) {
             case null -> {}

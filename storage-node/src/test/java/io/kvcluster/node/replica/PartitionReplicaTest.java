@@ -2,6 +2,7 @@ package io.kvcluster.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Loop;
@@ -243,7 +244,7 @@ class PartitionReplicaTest {
 
     private Told put(String value, Context context) {
         Told told = new Told();
-        replica.stamp(KEY, new ClientWrite(bytes(value), context, 0, Context.EMPTY), 1, told);
+        replica.stamp(KEY, new ClientWrite(bytes(value), context, Expiry.NEVER, Context.EMPTY), 1, told);
         return told;
     }
 
@@ -255,13 +256,14 @@ class PartitionReplicaTest {
 
     private Told putExpiring(String value, long ttlMillis) {
         Told told = new Told();
-        replica.stamp(KEY, new ClientWrite(bytes(value), Context.EMPTY, ttlMillis, Context.EMPTY), 1, told);
+        replica.stamp(
+                KEY, new ClientWrite(bytes(value), Context.EMPTY, new Expiry(ttlMillis, 0), Context.EMPTY), 1, told);
         return told;
     }
 
     private Told putAbove(String value, Context found) {
         Told told = new Told();
-        replica.stamp(KEY, new ClientWrite(bytes(value), Context.EMPTY, 0, found), 1, told);
+        replica.stamp(KEY, new ClientWrite(bytes(value), Context.EMPTY, Expiry.NEVER, found), 1, told);
         return told;
     }
 
@@ -305,12 +307,12 @@ class PartitionReplicaTest {
         loop.runAll();
         Told known = new Told();
         Context seen = Context.of(new Dot(500, OTHER));
-        replica.stamp(KEY, new ClientWrite(bytes("b"), seen, 0, Context.EMPTY, seen), 1, known);
+        replica.stamp(KEY, new ClientWrite(bytes("b"), seen, Expiry.NEVER, Context.EMPTY, seen), 1, known);
         loop.runAll();
         assertThat(known.heard).containsExactly("stamped", "durable");
         Told unknown = new Told();
         Context more = Context.of(new Dot(501, OTHER));
-        replica.stamp(KEY, new ClientWrite(bytes("c"), more, 0, Context.EMPTY, more), 1, unknown);
+        replica.stamp(KEY, new ClientWrite(bytes("c"), more, Expiry.NEVER, Context.EMPTY, more), 1, unknown);
         assertThat(unknown.heard).containsExactly("BAD_CONTEXT");
     }
 
@@ -511,7 +513,10 @@ class PartitionReplicaTest {
         store.refusingLater = Optional.of(Refusal.DISK_FULL);
         for (int i = 0; i < KeyChanges.MAX_OWED; i++) {
             replica.stamp(
-                    Key.of("key " + i), new ClientWrite(bytes("v"), Context.EMPTY, 0, Context.EMPTY), 1, new Told());
+                    Key.of("key " + i),
+                    new ClientWrite(bytes("v"), Context.EMPTY, Expiry.NEVER, Context.EMPTY),
+                    1,
+                    new Told());
         }
         loop.runAll();
         store.refusingLater = Optional.empty();

@@ -80,8 +80,9 @@ public final class RpcFixture implements AutoCloseable {
                 () -> health,
                 accept -> new MetricsView.Page("text/plain", ("accept=" + accept).getBytes(StandardCharsets.UTF_8)));
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        grpc = ClientServer.start(free, eventLoops, backend, new FixedRepair(), CLOCK, limits);
-        http = HttpServer.start(free, backend, CLOCK, limits, new HttpOrigins(Set.of("https://shop.example")));
+        grpc = ClientServer.start(ListenAddresses.of(free), eventLoops, backend, new FixedRepair(), CLOCK, limits);
+        http = HttpServer.start(
+                ListenAddresses.of(free), backend, CLOCK, limits, new HttpOrigins(Set.of("https://shop.example")));
     }
 
     /** With as much memory for responses as for requests. */

@@ -6,6 +6,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.rpc.Admission;
 import io.kvcluster.node.rpc.Deadlines;
+import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.RepairAccess;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcBackend;
@@ -15,51 +16,59 @@ import io.kvcluster.node.seams.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** The clients' gRPC port: KvService, ClusterService, RepairService, grpc.health.v1 and reflection. */
+/** The clients' gRPC port: KvService, ClusterService, RepairService, RelayService, grpc.health.v1 and reflection. */
 public final class ClientServer {
-    private final Server server;
+    private record Listener(Server server, GrpcSessions sessions) {}
+
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final GrpcHealth health;
     private final Admission admission;
     private final ResponseMemory responses;
-    private final GrpcSessions sessions;
+    private final GrpcConnections connections;
+    private final GrpcRelay relay;
+    private final EventLoops eventLoops;
     private final Clock clock;
 
-    private ClientServer(
-            Server server,
-            GrpcHealth health,
-            Admission admission,
-            ResponseMemory responses,
-            GrpcSessions sessions,
-            Clock clock) {
-        this.server = server;
-        this.health = health;
-        this.admission = admission;
-        this.responses = responses;
-        this.sessions = sessions;
+    private ClientServer(EventLoops eventLoops, RpcBackend backend, Clock clock, RpcLimits limits) {
+        this.health = new GrpcHealth(backend.health());
+        this.admission = new Admission(limits);
+        this.responses = new ResponseMemory(limits.grpcAnswerBytes(), clock);
+        this.connections = new GrpcConnections(responses);
+        this.relay = new GrpcRelay(
+                backend.cluster(),
+                new MemberChannels(eventLoops, this::port),
+                eventLoops.group().next());
+        this.eventLoops = eventLoops;
         this.clock = clock;
     }
 
     /**
      * Listens when it returns.
      *
-     * @param address port 0 takes a free one
      * @param eventLoops serve the connections; not closed here
      * @throws IOException when the address cannot be bound
      */
     public static ClientServer start(
-            InetSocketAddress address,
+            ListenAddresses addresses,
             EventLoops eventLoops,
             RpcBackend backend,
             RepairAccess repairs,
             Clock clock,
             RpcLimits limits)
             throws IOException {
-        Admission admission = new Admission(limits);
-        ResponseMemory responses = new ResponseMemory(limits.grpcAnswerBytes(), clock);
-        GrpcConnections connections = new GrpcConnections(responses);
-        GrpcHealth health = new GrpcHealth(backend.health());
+        ClientServer started = new ClientServer(eventLoops, backend, clock, limits);
+        started.listen(addresses.main(), backend, repairs);
+        if (addresses.leader().isPresent()) {
+            started.listen(addresses.leader().get(), backend.forwardingToLeader(), repairs);
+        }
+        return started;
+    }
+
+    private void listen(InetSocketAddress address, RpcBackend backend, RepairAccess repairs) throws IOException {
         CommandHandler handler = backend.handler();
         Deadlines deadlines = new Deadlines(clock);
         GrpcSessions sessions = new GrpcSessions(admission, connections, handler, deadlines, eventLoops);
@@ -75,6 +84,7 @@ public final class ClientServer {
                         gate.guard(new GrpcKv(handler, backend.keys(), backend.finder(), deadlines).bindService())))
                 .addService(gate.guard(new GrpcCluster(backend.info(), backend.cluster()).bindService()))
                 .addService(gate.guard(new GrpcRepair(repairs).bindService()))
+                .addService(gate.guard(relay.bindService()))
                 .addService(health)
                 .addService(ProtoReflectionServiceV1.newInstance())
                 .maxInboundMessageSize(RpcLimits.TRANSPORT_MESSAGE_BYTES)
@@ -87,11 +97,11 @@ public final class ClientServer {
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
                 .build()
                 .start();
-        return new ClientServer(server, health, admission, responses, sessions, clock);
+        listeners.add(new Listener(server, sessions));
     }
 
     public int port() {
-        return server.getPort();
+        return listeners.getFirst().server().getPort();
     }
 
     /** To be called when the node's health changed, for those who watch it. Any thread. */
@@ -119,15 +129,20 @@ public final class ClientServer {
         long end = clock.nanos() + grace.toNanos();
         health.close();
         admission.close();
-        sessions.close();
-        server.shutdown();
+        for (Listener listener : listeners) {
+            listener.sessions().close();
+            listener.server().shutdown();
+        }
         boolean drained = admission.awaitIdle(grace);
         // A request may be on its way from a client that has heard nothing yet. It is refused, so that the client goes
         // elsewhere: with its connection cut off it could not tell. gRPC closes a connection when its client has heard
         // and has no call left.
-        drained &= server.awaitTermination(Math.max(0, end - clock.nanos()), TimeUnit.NANOSECONDS);
-        server.shutdownNow();
-        server.awaitTermination(5, TimeUnit.SECONDS);
+        for (Listener listener : listeners) {
+            drained &= listener.server().awaitTermination(Math.max(0, end - clock.nanos()), TimeUnit.NANOSECONDS);
+            listener.server().shutdownNow();
+            listener.server().awaitTermination(5, TimeUnit.SECONDS);
+        }
+        relay.close();
         return drained;
     }
 }

@@ -115,7 +115,8 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                 .setUnappliedVersion(record.unappliedVersion());
         Outcome.Version value = record.value();
         if (value != null) {
-            encoded.setValue(UnsafeByteOperations.unsafeWrap(value.holder(), value.start(), value.bytes()));
+            encoded.setValue(UnsafeByteOperations.unsafeWrap(value.holder(), value.start(), value.bytes()))
+                    .setExpiresAtMillis(value.expiresAtMillis());
         }
         return encoded.build();
     }

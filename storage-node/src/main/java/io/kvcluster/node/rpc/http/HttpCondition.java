@@ -17,7 +17,7 @@ final class HttpCondition {
 
     private static final String IF_MATCH = "If-Match";
     private static final String IF_NONE_MATCH = "If-None-Match";
-    private static final List<String> OF_DATES = List.of("If-Unmodified-Since", "If-Modified-Since");
+    private static final String IF_UNMODIFIED_SINCE = "If-Unmodified-Since";
 
     static final String ETAG = "ETag";
 
@@ -32,12 +32,16 @@ final class HttpCondition {
         if (call.method().equals("GET") || call.method().equals("HEAD")) {
             return null;
         }
-        for (String name : OF_DATES) {
-            call.header(name).ifPresent(date -> {
-                throw HttpParameters.refusal(
-                        Reason.INVALID_PARAMETER, name, date, "absent: versions are no dates, so use " + IF_MATCH);
-            });
-        }
+        // RFC 9110, 13.1.4: If-Match takes precedence. If-Modified-Since never applies to a write (13.1.3).
+        call.header(IF_UNMODIFIED_SINCE)
+                .filter(_ -> call.header(IF_MATCH).isEmpty())
+                .ifPresent(date -> {
+                    throw HttpParameters.refusal(
+                            Reason.INVALID_PARAMETER,
+                            IF_UNMODIFIED_SINCE,
+                            date,
+                            "absent: versions are no dates, so use " + IF_MATCH);
+                });
         List<Condition> given = new ArrayList<>();
         parameter.ifPresent(version -> given.add(version(HttpParameters.IF_VERSION, version)));
         call.header(IF_MATCH).ifPresent(tag -> given.add(match(tag.strip())));
@@ -55,8 +59,15 @@ final class HttpCondition {
     /** Of one operation of a batch; null for none. @param at the operation, as the client would name it */
     static @Nullable Condition of(String at, ObjectNode operation) {
         JsonNode given = operation.get(MEMBER);
-        if (given == null || given.isNull()) {
+        if (given == null) {
             return null;
+        }
+        if (given.isNull()) {
+            throw HttpParameters.refusal(
+                    Reason.INVALID_IF_VERSION,
+                    at + "." + MEMBER,
+                    "null",
+                    "a version, 0 for a key without a value, or absent for an unconditional write");
         }
         // A number is taken as it is written; large ones lose digits in some clients, which is why answers have texts.
         return version(at + "." + MEMBER, given.asText());
@@ -73,6 +84,14 @@ final class HttpCondition {
     private static Condition match(String tag) {
         if (tag.equals("*")) {
             return new Condition.IfExists();
+        }
+        if (tag.startsWith("W/")) {
+            throw HttpParameters.refusal(
+                    Reason.INVALID_IF_VERSION,
+                    IF_MATCH,
+                    tag,
+                    "a strong ETag. A proxy that compresses responses makes ETags weak: remove the W/, or use the parameter "
+                            + HttpParameters.IF_VERSION);
         }
         boolean quoted = tag.length() > 2 && tag.startsWith("\"") && tag.endsWith("\"");
         if (!quoted) {

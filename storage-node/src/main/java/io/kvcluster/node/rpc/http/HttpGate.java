@@ -158,6 +158,8 @@ final class HttpGate implements Handler {
         response.status(Status.create(answer.status()));
         response.header(HeaderNames.CONTENT_TYPE, answer.contentType());
         answer.headers().forEach(response::header);
+        // Caches must not serve an old value, or a 404 for a key that has been written since.
+        response.header(HeaderNames.CACHE_CONTROL, "no-store");
         if (answer.close()) {
             response.header(HeaderValues.CONNECTION_CLOSE);
         }

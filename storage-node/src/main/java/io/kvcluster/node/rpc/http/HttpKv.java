@@ -9,7 +9,6 @@ import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.wire.Answers;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RequestRules;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +35,7 @@ final class HttpKv {
         Key key = key(call, query);
         RequestContext context = HttpParameters.context(call, query);
         boolean bytes = call.wantsBytes();
-        return switch (operations.run(new Command.Get(key, context), call.memory())) {
+        HttpAnswer answer = switch (operations.run(new Command.Get(key, context), call.memory())) {
             case Outcome.Read read ->
                 Answers.shown(read)
                         .map(shown -> bytes
@@ -49,6 +48,7 @@ final class HttpKv {
             case Outcome.Unknown unknown -> HttpProblems.answer(Problem.of(unknown, false));
             case Outcome.Applied _ -> HttpProblems.answer(Problem.internal(false));
         };
+        return answer.with("Vary", "Accept");
     }
 
     HttpAnswer put(HttpCall call) {
@@ -96,7 +96,7 @@ final class HttpKv {
 
     private static byte[] base64(String field, String text) {
         try {
-            return Base64.getDecoder().decode(text);
+            return Base64Text.decode(text);
         } catch (IllegalArgumentException e) {
             throw HttpJson.invalid(
                     field, text, "base64", field + " is no base64 (RFC 4648, section 4), as its encoding says");
@@ -132,6 +132,10 @@ final class HttpKv {
                 .with("X-KV-Version", HttpResults.version(shown.version()))
                 .with(HttpCondition.ETAG, HttpCondition.tag(shown.version()))
                 .with(HttpCall.CONTEXT, Problem.BASE64URL.encodeToString(read.contextToken()));
+        Optional<String> expiresAt = HttpResults.expiresAt(shown);
+        if (expiresAt.isPresent()) {
+            answer = answer.with("X-KV-Expires-At", expiresAt.get());
+        }
         return read.siblings().size() > 1
                 ? answer.with("X-KV-Siblings", Integer.toString(read.siblings().size()))
                 : answer;

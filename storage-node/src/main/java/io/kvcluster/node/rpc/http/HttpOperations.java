@@ -34,9 +34,18 @@ final class HttpOperations {
 
     /** @param answerBytes that answers may use */
     HttpOperations(CommandHandler handler, Deadlines deadlines, long answerBytes) {
+        this(handler, deadlines, new Semaphore((int) Math.max(1, answerBytes / LARGEST_WORK)));
+    }
+
+    private HttpOperations(CommandHandler handler, Deadlines deadlines, Semaphore large) {
         this.handler = handler;
         this.deadlines = deadlines;
-        this.large = new Semaphore((int) Math.max(1, answerBytes / LARGEST_WORK));
+        this.large = large;
+    }
+
+    /** Uses another handler, and shares the memory limit with this instance. */
+    HttpOperations through(CommandHandler other) {
+        return new HttpOperations(other, deadlines, large);
     }
 
     /** Makes an answer of values; of large ones a few at a time, for JSON takes many times their size while it is made. */

@@ -10,7 +10,6 @@ import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.Levels;
 import io.kvcluster.node.wire.RefusedException;
 import io.kvcluster.node.wire.RequestRules;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -101,9 +100,9 @@ final class HttpParameters {
     }
 
     private static byte[] keyBytes(String field, byte[] given, Optional<String> encoding) {
-        if (encoding.isPresent()
-                && !encoding.get().equals(BASE64URL)
-                && !encoding.get().equals("utf-8")) {
+        boolean base64 = encoding.filter(name -> name.equals(BASE64URL) || name.equals("base64"))
+                .isPresent();
+        if (encoding.isPresent() && !base64 && !encoding.get().equals("utf-8")) {
             throw refusal(Reason.INVALID_PARAMETER, KEY_ENCODING, encoding.get(), "utf-8, " + BASE64URL);
         }
         String text = PercentDecoding.utf8(given)
@@ -111,11 +110,11 @@ final class HttpParameters {
                         field,
                         Problem.BASE64URL.encodeToString(given),
                         "UTF-8; a binary key is given as base64url with keyEncoding=base64url"));
-        if (encoding.isEmpty() || !encoding.get().equals(BASE64URL)) {
+        if (!base64) {
             return given;
         }
         try {
-            return Base64.getUrlDecoder().decode(text);
+            return Base64Text.decode(text);
         } catch (IllegalArgumentException e) {
             throw badKey(field, text, "base64url (RFC 4648, section 5), as keyEncoding says");
         }
@@ -127,7 +126,7 @@ final class HttpParameters {
             return new byte[0];
         }
         try {
-            return RequestRules.contextToken(field, Base64.getUrlDecoder().decode(text.get()));
+            return RequestRules.contextToken(field, Base64Text.decode(text.get()));
         } catch (IllegalArgumentException e) {
             throw refusal(
                     Reason.INVALID_CONTEXT,

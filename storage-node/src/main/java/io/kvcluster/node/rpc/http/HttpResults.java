@@ -6,7 +6,9 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.wire.Levels;
+import java.time.Instant;
 import java.util.Base64;
+import java.util.Optional;
 
 /**
  * Outcomes as JSON. Versions are strings: they use more of their 64 bits than a JSON number keeps in JavaScript (protobuf's own
@@ -31,6 +33,7 @@ final class HttpResults {
     static void read(Outcome.Read read, Outcome.Version shown, ObjectNode json) {
         value(shown.value(), json);
         json.put("version", version(shown.version()));
+        expiresAt(shown).ifPresent(time -> json.put("expiresAt", time));
         json.put("context", Problem.BASE64URL.encodeToString(read.contextToken()));
         if (read.siblings().size() > 1) {
             ArrayNode siblings = json.putArray("siblings");
@@ -42,9 +45,17 @@ final class HttpResults {
                     value(sibling.value(), each);
                 }
                 each.put("version", version(sibling.version()));
+                expiresAt(sibling).ifPresent(time -> each.put("expiresAt", time));
             }
         }
         service(read.service(), json);
+    }
+
+    /** In RFC 3339 form; empty if the value never expires. */
+    static Optional<String> expiresAt(Outcome.Version value) {
+        return value.expiresAtMillis() == 0
+                ? Optional.empty()
+                : Optional.of(Instant.ofEpochMilli(value.expiresAtMillis()).toString());
     }
 
     static String version(long version) {

@@ -4,6 +4,7 @@ import io.helidon.common.socket.SocketOptions;
 import io.helidon.webserver.WebServer;
 import io.kvcluster.node.rpc.Admission;
 import io.kvcluster.node.rpc.Deadlines;
+import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
@@ -12,17 +13,20 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 
 /** The HTTP port: the same operations as JSON, what the node knows, probes and metrics. Each request has its own virtual thread. */
 public final class HttpServer {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
-    private final WebServer server;
+    private final List<WebServer> servers;
     private final Admission admission;
     private final ResponseMemory responses;
 
-    private HttpServer(WebServer server, Admission admission, ResponseMemory responses) {
-        this.server = server;
+    private HttpServer(List<WebServer> servers, Admission admission, ResponseMemory responses) {
+        this.servers = servers;
         this.admission = admission;
         this.responses = responses;
     }
@@ -30,18 +34,29 @@ public final class HttpServer {
     /**
      * Listens when it returns.
      *
-     * @param address port 0 takes a free one
      * @throws IOException when the address cannot be bound
      */
     public static HttpServer start(
-            InetSocketAddress address, RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins)
+            ListenAddresses addresses, RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins)
             throws IOException {
         Admission admission = new Admission(limits);
+        ResponseMemory responses = new ResponseMemory(limits.httpAnswerBytes(), clock);
         HttpOperations operations =
                 new HttpOperations(backend.handler(), new Deadlines(clock), limits.httpAnswerBytes());
-        ResponseMemory responses = new ResponseMemory(limits.httpAnswerBytes(), clock);
-        HttpGate gate = new HttpGate(
-                new HttpRoutes(backend, operations), origins, admission, responses, clock, limits.bodyTimeout());
+        Function<HttpRoutes, HttpGate> gate =
+                routes -> new HttpGate(routes, origins, admission, responses, clock, limits.bodyTimeout());
+        List<WebServer> servers = new ArrayList<>();
+        servers.add(listen(addresses.main(), gate.apply(new HttpRoutes(backend, operations))));
+        if (addresses.leader().isPresent()) {
+            RpcBackend forwarding = backend.forwardingToLeader();
+            servers.add(listen(
+                    addresses.leader().get(),
+                    gate.apply(new HttpRoutes(forwarding, operations.through(forwarding.handler())))));
+        }
+        return new HttpServer(servers, admission, responses);
+    }
+
+    private static WebServer listen(InetSocketAddress address, HttpGate gate) throws IOException {
         WebServer server = WebServer.builder()
                 .bindAddress(address)
                 // The root stops servers in its own order.
@@ -65,11 +80,11 @@ public final class HttpServer {
         } catch (UncheckedIOException e) {
             throw new IOException("cannot listen for HTTP on " + address, e.getCause());
         }
-        return new HttpServer(server, admission, responses);
+        return server;
     }
 
     public int port() {
-        return server.port();
+        return servers.getFirst().port();
     }
 
     /** Requests under way. Any thread. */
@@ -91,7 +106,7 @@ public final class HttpServer {
     public boolean stop(Duration grace) throws InterruptedException {
         admission.close();
         boolean drained = admission.awaitIdle(grace);
-        server.stop();
+        servers.forEach(WebServer::stop);
         return drained;
     }
 }

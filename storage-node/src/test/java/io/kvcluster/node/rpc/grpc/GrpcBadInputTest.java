@@ -32,6 +32,8 @@ import io.kvcluster.proto.kv.GetMappingRequest;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.PutRequest;
+import io.kvcluster.proto.kv.RelayRequest;
+import io.kvcluster.proto.kv.RelayServiceGrpc;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,6 +103,21 @@ class GrpcBadInputTest {
         assertThat(error.getStatus().getDescription()).contains(bad.says());
     }
 
+    @Test
+    void aRelayedCallGoesOnlyToAMemberOfTheRing() {
+        RelayRequest request = RelayRequest.newBuilder()
+                .setStoreId("127.0.0.1")
+                .setMethod(KvServiceGrpc.getGetMethod().getFullMethodName())
+                .setRequest(GetRequest.newBuilder().setKey(KEY).build().toByteString())
+                .build();
+
+        StatusRuntimeException error = catchThrowableOfType(
+                StatusRuntimeException.class,
+                () -> RelayServiceGrpc.newBlockingStub(channel).relay(request));
+
+        assertThat(error.getStatus().getDescription()).isEqualTo("no member has store id 127.0.0.1");
+    }
+
     static Stream<Bad> table() {
         List<Bad> table = new ArrayList<>();
         ByteString longKey = zeros(Limits.KEY_BYTES + 1);
@@ -110,6 +127,26 @@ class GrpcBadInputTest {
         PutRequest put = PutRequest.newBuilder().setKey(KEY).build();
         DeleteRequest delete = DeleteRequest.newBuilder().setKey(KEY).build();
 
+        table.add(new Bad(
+                "relay of a write",
+                channel -> RelayServiceGrpc.newBlockingStub(channel)
+                        .relay(RelayRequest.newBuilder()
+                                .setStoreId(RpcFixture.NODE.getStoreId())
+                                .setMethod(KvServiceGrpc.getPutMethod().getFullMethodName())
+                                .setRequest(put.toByteString())
+                                .build()),
+                Status.Code.INVALID_ARGUMENT,
+                Reason.INVALID_PARAMETER,
+                "method",
+                List.of("KvService/Put", "KvService/ListKeys")));
+        table.add(new Bad(
+                "expiry without a TTL",
+                channel -> KvServiceGrpc.newBlockingStub(channel)
+                        .put(put.toBuilder().setExpiresAtMillis(5).build()),
+                Status.Code.INVALID_ARGUMENT,
+                Reason.INVALID_TTL,
+                "expires_at_millis",
+                List.of("is 5", "ttl_millis")));
         get(table, "no key", GetRequest.getDefaultInstance(), Reason.KEY_EMPTY, "key", "key is empty", "1..4096");
         get(
                 table,

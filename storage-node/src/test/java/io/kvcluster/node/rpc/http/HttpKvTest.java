@@ -361,4 +361,33 @@ class HttpKvTest {
     private static JsonNode json(HttpResponse<byte[]> response) throws IOException {
         return HttpJson.MAPPER.readTree(response.body());
     }
+
+    @Test
+    void aNullConditionInABatchIsRefusedAndNothingIsWritten() throws Exception {
+        var refused = send(
+                to("/batch")
+                        .POST(
+                                HttpRequest.BodyPublishers.ofString(
+                                        "{\"operations\":[{\"type\":\"PUT\",\"key\":\"seat\",\"value\":\"second\",\"ifVersion\":null}]}")));
+
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(json(refused).get("field").textValue()).isEqualTo("operations[0].ifVersion");
+        assertThat(send(to("/kv/seat")).statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void readsAreNotCachedAndVaryByAccept() throws Exception {
+        var headers = send(to("/kv/key1")).headers();
+
+        assertThat(headers.firstValue("Cache-Control")).contains("no-store");
+        assertThat(headers.firstValue("Vary")).contains("Accept");
+    }
+
+    @Test
+    void aWeakEtagIsExplained() throws Exception {
+        var refused = send(to("/kv/key1").header("If-Match", "W/\"17\"").DELETE());
+
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(json(refused).get("detail").textValue()).contains("proxy", "if-version");
+    }
 }

@@ -1,0 +1,188 @@
+package io.kvcluster.node.rpc.grpc;
+
+import com.google.common.base.Ascii;
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusException;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.rpc.ClusterView;
+import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.wire.InvalidRequest;
+import io.kvcluster.proto.kv.KvServiceGrpc;
+import io.kvcluster.proto.kv.NodeView;
+import io.kvcluster.proto.kv.RelayRequest;
+import io.kvcluster.proto.kv.RelayResponse;
+import io.kvcluster.proto.kv.RelayServiceGrpc;
+import io.kvcluster.proto.repair.RepairServiceGrpc;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** RelayService: passes an idempotent call to another ring member, for a client that cannot reach that member. */
+final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
+    /** Bounds the responses that are being received, each of at most {@link RpcLimits#MESSAGE_BYTES}. */
+    private static final int CONCURRENT_CALLS = 4;
+
+    /** A member that does not respond keeps one of the concurrent calls for at most this long. */
+    private static final int CALL_SECONDS = 5;
+
+    private static final Map<String, MethodDescriptor<ByteString, ByteString>> METHODS = Stream.of(
+                    KvServiceGrpc.getGetMethod(), KvServiceGrpc.getListKeysMethod(),
+                    RepairServiceGrpc.getStartRepairMethod(), RepairServiceGrpc.getGetRepairMethod())
+            .collect(Collectors.toMap(
+                    MethodDescriptor::getFullMethodName, GrpcRelay::serialized, (first, _) -> first, TreeMap::new));
+
+    private final ClusterView cluster;
+    private final MemberChannels channels;
+
+    /** Owns the channels, the queue and the counter. */
+    private final Executor loop;
+
+    /** Calls that wait for one of the concurrent calls to end. The server's admission bounds their number and size. */
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+    private int running;
+
+    GrpcRelay(ClusterView cluster, MemberChannels channels, Executor loop) {
+        this.loop = loop;
+        this.cluster = cluster;
+        this.channels = channels;
+    }
+
+    @Override
+    public void relay(RelayRequest request, StreamObserver<RelayResponse> client) {
+        MethodDescriptor<ByteString, ByteString> method = METHODS.get(request.getMethod());
+        if (method == null) {
+            String value = Ascii.truncate(request.getMethod(), 100, "...");
+            String rule = "one of " + String.join(", ", METHODS.keySet());
+            throw new InvalidRequest(
+                            Reason.INVALID_PARAMETER,
+                            "method",
+                            value,
+                            rule,
+                            "method is \"" + value + "\", but must be " + rule)
+                    .refused();
+        }
+        List<NodeView> members = cluster.nodes();
+        Optional<NodeView> member = members.stream()
+                .filter(each -> each.getStoreId().equals(request.getStoreId()))
+                .findFirst();
+        if (member.isEmpty()) {
+            client.onError(unreachable("no member has store id " + Ascii.truncate(request.getStoreId(), 100, "...")));
+        } else if (!member.get().getUp()) {
+            client.onError(unreachable("member " + member.get().getName() + " is down"));
+        } else {
+            Response response = new Response(member.get().getName(), client);
+            Runnable call = Context.current()
+                    .wrap(() -> ClientCalls.asyncUnaryCall(
+                            channels.to(member.get(), members)
+                                    .newCall(
+                                            method,
+                                            CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)),
+                            request.getRequest(),
+                            response));
+            loop.execute(() -> {
+                waiting.add(call);
+                startWaiting();
+            });
+        }
+    }
+
+    private void startWaiting() {
+        while (running < CONCURRENT_CALLS && !waiting.isEmpty()) {
+            running++;
+            waiting.remove().run();
+        }
+    }
+
+    private void callEnded() {
+        loop.execute(() -> {
+            running--;
+            startWaiting();
+        });
+    }
+
+    void close() {
+        loop.execute(() -> {
+            waiting.clear();
+            channels.close();
+        });
+    }
+
+    private static StatusException unreachable(String message) {
+        return GrpcProblems.exception(
+                new Problem(Reason.PEER_LOST, Problem.Effect.READ_UNANSWERED, true, message, Map.of()));
+    }
+
+    private static MethodDescriptor<ByteString, ByteString> serialized(MethodDescriptor<?, ?> method) {
+        return method.toBuilder(SerializedMarshaller.INSTANCE, SerializedMarshaller.INSTANCE)
+                .build();
+    }
+
+    private final class Response implements StreamObserver<ByteString> {
+        private final String member;
+        private final StreamObserver<RelayResponse> client;
+        private ByteString message = ByteString.EMPTY;
+
+        Response(String member, StreamObserver<RelayResponse> client) {
+            this.member = member;
+            this.client = client;
+        }
+
+        @Override
+        public void onNext(ByteString received) {
+            message = received;
+        }
+
+        @Override
+        public void onError(Throwable error) {
+            callEnded();
+            com.google.rpc.Status status = StatusProto.fromThrowable(error);
+            client.onError(
+                    status != null && status.getDetailsCount() > 0
+                            ? StatusProto.toStatusException(status)
+                            : unreachable("no response from member " + member + ": " + error.getMessage()));
+        }
+
+        @Override
+        public void onCompleted() {
+            callEnded();
+            client.onNext(RelayResponse.newBuilder().setResponse(message).build());
+            client.onCompleted();
+        }
+    }
+
+    private enum SerializedMarshaller implements MethodDescriptor.Marshaller<ByteString> {
+        INSTANCE;
+
+        @Override
+        public InputStream stream(ByteString message) {
+            return message.newInput();
+        }
+
+        @Override
+        public ByteString parse(InputStream stream) {
+            try {
+                return ByteString.readFrom(stream);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}
