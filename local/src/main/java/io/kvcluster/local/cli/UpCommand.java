@@ -1,6 +1,5 @@
 package io.kvcluster.local.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.kubeapi.builtin.BuiltInKinds;
 import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.ResourceKind;
@@ -16,8 +15,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -140,13 +142,15 @@ final class UpCommand implements Callable<Integer> {
     }
 
     private static void expose(LocalCluster cluster, ExampleFile.ClusterName name) {
-        for (ObjectNode service : cluster.resources().list(BuiltInKinds.SERVICE, name.namespace())) {
-            boolean ours = Json.text(service, "metadata", "labels", "kvcluster.io/cluster")
-                    .equals(name.name());
-            if (ours && !Json.text(service, "spec", "clusterIP").equals("None")) {
-                cluster.expose(name.namespace(), Json.text(service, "metadata", "name"));
-            }
-        }
+        Set<String> services = cluster.resources().list(BuiltInKinds.SERVICE, name.namespace()).stream()
+                .filter(service -> Json.text(service, "metadata", "labels", "kvcluster.io/cluster")
+                        .equals(name.name()))
+                .map(service -> Json.text(service, "metadata", "name"))
+                .collect(Collectors.toSet());
+        Stream.of(name.name() + "-leader", name.name())
+                .filter(services::contains)
+                .findFirst()
+                .ifPresent(service -> cluster.expose(name.namespace(), service));
     }
 
     private void show(LocalCluster cluster, Optional<ExampleFile.ClusterName> name, PrintWriter out) {

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
+import io.kvcluster.crd.Mode;
 import io.kvcluster.operator.moves.PodRemoval;
 import io.kvcluster.operator.moves.RingMoves;
 import io.kvcluster.operator.observation.Observation;
@@ -43,6 +44,12 @@ final class ObjectPlan {
                 budget(world),
                 NodeNetworkPolicy.desired(cluster, podDefaults.operators()))) {
             put(cluster, find(world.plain(), desired), Difference.sealed(desired), 0, steps, waits);
+        }
+        // Once created, the leader Service outlives a change of mode, because clients use its address.
+        HasMetadata leader = Difference.sealed(ClientService.leader(cluster));
+        Optional<HasMetadata> existingLeader = find(world.plain(), leader);
+        if (world.spec().mode() == Mode.SINGLE_LEADER || existingLeader.isPresent()) {
+            put(cluster, existingLeader, leader, 0, steps, waits);
         }
         if (world.ringMap().isEmpty()) {
             steps.add(new Step.CreateRingMap(RingConfigMap.skeleton(cluster)));
@@ -100,14 +107,20 @@ final class ObjectPlan {
      */
     private static HasMetadata budget(Observation world) {
         KvClusterSpec spec = world.spec();
+        // During a scale-down, the pods that still hold data outnumber those of the spec.
+        int pods = Math.max(
+                world.shape().pods().size(),
+                world.statefulSets().stream()
+                        .mapToInt(set -> set.getSpec().getReplicas())
+                        .sum());
         if (!Claims.deleted(world).isEmpty()) {
-            return NodeDisruptionBudget.desired(world.cluster(), 0); // each eviction would delete a copy
+            return NodeDisruptionBudget.desired(world.cluster(), pods, 0); // each eviction would delete a copy
         }
         int spare = world.ring()
                 .map(ObjectPlan::spare)
                 .orElseGet(() ->
                         NodeDisruptionBudget.spare(spec.replicationFactor(), spec.readQuorum(), spec.writeQuorum()));
-        return NodeDisruptionBudget.desired(world.cluster(), spare);
+        return NodeDisruptionBudget.desired(world.cluster(), pods, spare);
     }
 
     private static int spare(Ring ring) {

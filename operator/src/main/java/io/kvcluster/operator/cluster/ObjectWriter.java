@@ -6,8 +6,11 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.operator.observation.Shape;
@@ -60,7 +63,19 @@ final class ObjectWriter {
 
     /** Applies the observed object: it carries its uid. */
     void apply(KvCluster cluster, HasMetadata desired) {
+        if (desired instanceof PodDisruptionBudget budget) {
+            removeMaxUnavailable(budget);
+        }
         write(cluster, desired);
+    }
+
+    /** The two limits are mutually exclusive, and server-side apply does not remove a field that another manager owns. */
+    private void removeMaxUnavailable(PodDisruptionBudget desired) {
+        String patch = "{\"metadata\":{\"uid\":\"%s\"},\"spec\":{\"maxUnavailable\":null,\"minAvailable\":%d}}"
+                .formatted(
+                        desired.getMetadata().getUid(),
+                        desired.getSpec().getMinAvailable().getIntVal());
+        client.resource(desired).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
     }
 
     List<Wait> createRingMap(KvCluster cluster, ConfigMap skeleton) {

@@ -30,6 +30,9 @@ public final class Labels {
     public static final String POD_HASH = "kvcluster.io/pod-hash";
     /** On pod templates, by kubectl rollout restart. */
     public static final String RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
+    /** In {@code spec.podTemplate}, set by kubectl kv restart. A new value replaces every pod. */
+    static final String RESTART_REQUEST = "kvcluster.io/restarted-at";
+
     /** On the KvCluster: the spec that was valid last. */
     public static final String LAST_VALID_SPEC = "kvcluster.io/last-valid-spec";
 

@@ -53,6 +53,10 @@ public final class Names {
         return cluster;
     }
 
+    static String leaderService(String cluster) {
+        return cluster + "-leader";
+    }
+
     public static String ringConfigMap(String cluster) {
         return cluster + "-ring";
     }

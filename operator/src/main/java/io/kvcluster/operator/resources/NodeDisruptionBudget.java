@@ -22,13 +22,20 @@ public final class NodeDisruptionBudget {
         return Math.max(1, copies - QuorumNeeds.largest(copies, read, write));
     }
 
-    /** @param spare pods that may be missing at a time */
-    public static PodDisruptionBudget desired(KvCluster cluster, int spare) {
+    /**
+     * Uses an integer {@code minAvailable}. Kubernetes evaluates {@code maxUnavailable} against the StatefulSets of the pods that exist, so
+     * evicting the only pod of a zone would allow another eviction.
+     *
+     * @param pods that should run
+     * @param spare pods that may be missing at a time
+     */
+    public static PodDisruptionBudget desired(KvCluster cluster, int pods, int spare) {
         String name = cluster.getMetadata().getName();
         return new PodDisruptionBudgetBuilder()
                 .withMetadata(Metadata.owned(cluster, Names.clientService(name)))
                 .withNewSpec()
-                .withMaxUnavailable(new IntOrString(spare))
+                .withMinAvailable(new IntOrString(Math.max(0, pods - spare)))
+                .withUnhealthyPodEvictionPolicy("IfHealthyBudget")
                 .withNewSelector()
                 .withMatchLabels(Labels.selector(name))
                 .endSelector()

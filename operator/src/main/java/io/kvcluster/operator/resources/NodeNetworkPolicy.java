@@ -32,7 +32,7 @@ public final class NodeNetworkPolicy {
                 .endPodSelector()
                 .withPolicyTypes("Ingress")
                 .addNewIngress()
-                .withPorts(port(Ports.CLIENT), port(Ports.HTTP))
+                .withPorts(port(Ports.CLIENT), port(Ports.HTTP), port(Ports.LEADER_GRPC), port(Ports.LEADER_HTTP))
                 .endIngress()
                 .addNewIngress()
                 .withFrom(samePods(name), operatorPods(operators))

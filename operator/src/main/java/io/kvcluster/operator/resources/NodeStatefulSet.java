@@ -160,6 +160,7 @@ public final class NodeStatefulSet {
                 .filter(container -> Names.CONTAINER.equals(container.getName()))
                 .forEach(container -> {
                     ContainerNeeds.complete(container);
+                    NodeSettings.pin(container);
                     fitDrain(container, merged.getSpec().getTerminationGracePeriodSeconds());
                 });
         return merged;
@@ -202,6 +203,16 @@ public final class NodeStatefulSet {
                 .addNewPort()
                 .withName("http")
                 .withContainerPort(Ports.HTTP)
+                .withProtocol("TCP")
+                .endPort()
+                .addNewPort()
+                .withName("leader-grpc")
+                .withContainerPort(Ports.LEADER_GRPC)
+                .withProtocol("TCP")
+                .endPort()
+                .addNewPort()
+                .withName("leader-http")
+                .withContainerPort(Ports.LEADER_HTTP)
                 .withProtocol("TCP")
                 .endPort()
                 .withStartupProbe(probe("/health/live", 1, 120))
@@ -254,6 +265,8 @@ public final class NodeStatefulSet {
         environment.add(new EnvVar("KV_RING_FILE", "/etc/kvcluster/ring/" + Names.RING_KEY, null));
         environment.add(new EnvVar("KV_DURABILITY", durability(spec), null));
         environment.add(new EnvVar("KV_PARTITIONS", String.valueOf(partitions), null));
+        environment.add(new EnvVar("KV_LEADER_GRPC_PORT", String.valueOf(Ports.LEADER_GRPC), null));
+        environment.add(new EnvVar("KV_LEADER_HTTP_PORT", String.valueOf(Ports.LEADER_HTTP), null));
         environment.add(new EnvVar(DRAIN, String.valueOf(DRAIN_MILLIS), null));
         if (spec.electionTimeoutMillis() != null) { // only when set, so that existing pod templates do not change
             environment.add(

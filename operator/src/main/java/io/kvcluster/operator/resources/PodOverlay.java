@@ -59,6 +59,7 @@ final class PodOverlay {
                     .forEach(key -> problems.add("spec.podTemplate.metadata.labels names " + key
                             + ", but labels of kvcluster.io belong to the operator"));
             Objects.requireNonNullElse(read.getMetadata().getAnnotations(), Map.<String, String>of()).keySet().stream()
+                    .filter(key -> !key.equals(Labels.RESTART_REQUEST))
                     .filter(PodOverlay::isOwn)
                     .forEach(key -> problems.add("spec.podTemplate.metadata.annotations names " + key
                             + ", but annotations of kvcluster.io belong to the operator"));
@@ -107,13 +108,13 @@ final class PodOverlay {
         if (!container.getCommand().isEmpty() || !container.getArgs().isEmpty()) {
             problems.add(path + " sets command or args, but what the storage container runs belongs to the image");
         }
-        container.getEnv().stream()
-                .filter(env -> env.getName() != null && env.getName().startsWith("KV_"))
-                .forEach(env -> problems.add(
-                        path + ".env names " + env.getName() + ", but variables KV_… belong to the operator"));
+        container
+                .getEnv()
+                .forEach(env -> NodeSettings.problem(env).ifPresent(problem -> problems.add(path + ".env " + problem)));
         container.getPorts().stream()
                 .filter(port -> port.getContainerPort() != null
-                        && List.of(Ports.CLIENT, Ports.PEER, Ports.HTTP).contains(port.getContainerPort()))
+                        && List.of(Ports.CLIENT, Ports.PEER, Ports.HTTP, Ports.LEADER_GRPC, Ports.LEADER_HTTP)
+                                .contains(port.getContainerPort()))
                 .forEach(port -> problems.add(
                         path + ".ports names " + port.getContainerPort() + ", but that port belongs to the operator"));
         container.getVolumeMounts().stream()

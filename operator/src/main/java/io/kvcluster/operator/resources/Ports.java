@@ -8,5 +8,10 @@ public final class Ports {
 
     public static final int HTTP = 8080;
 
+    /** Behind the leader Service. On these ports a follower forwards writes to the single leader. */
+    static final int LEADER_GRPC = 50053;
+
+    static final int LEADER_HTTP = 50080;
+
     private Ports() {}
 }

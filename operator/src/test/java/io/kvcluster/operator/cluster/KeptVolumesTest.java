@@ -74,7 +74,7 @@ class KeptVolumesTest {
                 .asString()
                 .contains("Retain", "spec.partitions: 64");
         assertThat(plan.steps())
-                .filteredOn(Step.Apply.class::isInstance)
+                .filteredOn(step -> step instanceof Step.Apply apply && apply.desired() instanceof StatefulSet)
                 .singleElement()
                 .satisfies(step -> assertThat(((StatefulSet) ((Step.Apply) step).desired())
                                 .getSpec()

@@ -250,7 +250,7 @@ class PlannerTest {
                 row(
                         "more replicas: pods first",
                         World.settled(SPEC).withSpec("{replicas: 5}").rememberSpec(),
-                        List.of("Updated StatefulSet/demo"),
+                        List.of("Updated PodDisruptionBudget/demo", "Updated StatefulSet/demo"),
                         "WaitingForMembers"),
                 row(
                         "fewer replicas: the ring first, by members that follow moves",

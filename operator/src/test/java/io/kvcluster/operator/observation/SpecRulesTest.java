@@ -59,7 +59,8 @@ class SpecRulesTest {
             {spec: {containers: [{image: x}]}}                                              | spec.podTemplate.spec.containers has a container without a name; the storage container is storage-node
             {spec: {containers: [{name: storage-node, image: x}]}}                          | spec.podTemplate.spec.containers[storage-node].image is x, but the image is set by spec.image
             {spec: {containers: [{name: storage-node, args: [x]}]}}                         | spec.podTemplate.spec.containers[storage-node] sets command or args, but what the storage container runs belongs to the image
-            {spec: {containers: [{name: storage-node, env: [{name: KV_ZONE, value: x}]}]}}  | spec.podTemplate.spec.containers[storage-node].env names KV_ZONE, but variables KV_… belong to the operator
+            {spec: {containers: [{name: storage-node, env: [{name: KV_ZONE, value: x}]}]}}  | spec.podTemplate.spec.containers[storage-node].env names KV_ZONE, but variables KV_… belong to the operator, except KV_ALLOWED_ORIGINS, KV_LOG_LEVEL, KV_RESOLVER_DIR
+            {spec: {containers: [{name: storage-node, env: [{name: KV_LOG_LEVEL, value: loud}]}]}} | spec.podTemplate.spec.containers[storage-node].env sets KV_LOG_LEVEL to "loud", but it must be TRACE, DEBUG, INFO, WARN or ERROR
             {spec: {containers: [{name: storage-node, ports: [{containerPort: 50052}]}]}}   | spec.podTemplate.spec.containers[storage-node].ports names 50052, but that port belongs to the operator
             {spec: {containers: [{name: storage-node, volumeMounts: [{name: data, mountPath: /x}]}]}} | spec.podTemplate.spec.containers[storage-node].volumeMounts names data, but that volume belongs to the operator
             {spec: {volumes: [{name: data, emptyDir: {}}]}}                                 | spec.podTemplate.spec.volumes names data, but that volume belongs to the operator

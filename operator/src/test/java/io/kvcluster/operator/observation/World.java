@@ -212,6 +212,7 @@ public final class World implements ResourceReader {
         objects.add(Difference.sealed(ClientService.desired(cluster)));
         objects.add(Difference.sealed(NodeDisruptionBudget.desired(
                 cluster,
+                cluster.getSpec().replicas(),
                 NodeDisruptionBudget.spare(
                         cluster.getSpec().replicationFactor(),
                         cluster.getSpec().readQuorum(),

@@ -37,7 +37,7 @@ class PlainObjectsTest {
         assertThat(rules.getFirst().getFrom()).isEmpty();
         assertThat(rules.getFirst().getPorts())
                 .extracting(port -> port.getPort().getIntVal())
-                .containsExactly(50051, 8080);
+                .containsExactly(50051, 8080, 50053, 50080);
         assertThat(rules.getLast().getPorts())
                 .extracting(port -> port.getPort().getIntVal())
                 .containsExactly(50052);
@@ -110,9 +110,10 @@ class PlainObjectsTest {
     }
 
     private static int spare(int copies, int read, int write) {
-        return NodeDisruptionBudget.desired(CLUSTER, NodeDisruptionBudget.spare(copies, read, write))
-                .getSpec()
-                .getMaxUnavailable()
-                .getIntVal();
+        return copies
+                - NodeDisruptionBudget.desired(CLUSTER, copies, NodeDisruptionBudget.spare(copies, read, write))
+                        .getSpec()
+                        .getMinAvailable()
+                        .getIntVal();
     }
 }
