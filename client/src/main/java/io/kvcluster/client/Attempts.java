@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +51,20 @@ final class Attempts<Q, R, O> {
     interface Target {
         Node choose(Set<Node> tried);
 
+        /** Sends one attempt, as {@link Node#send} does. */
+        default <Q, R> void send(
+                Set<Node> tried,
+                MethodDescriptor<Q, R> method,
+                Q request,
+                long timeoutNanos,
+                Consumer<UnaryCall.Answer<R>> then) {
+            choose(tried).send(method, request, timeoutNanos, then);
+        }
+
         /** Whether another attempt can go to another node. */
         boolean hasAlternatives();
 
-        /** The node that was asked named the leader. @return whether the next attempt goes there */
+        /** The node that was asked named the leader. @return whether the next attempt reaches it, directly or through a follower */
         default boolean canAsk(String leader) {
             return false;
         }
@@ -94,7 +105,7 @@ final class Attempts<Q, R, O> {
         long left = Math.max(1, deadline - engine.nanoTime());
         long given = kind == Kind.READ && target.hasAlternatives() && left / 2 > SHORTEST_READ_NANOS ? left / 2 : left;
         Q message = request.apply(engine.nodes().topology().epoch());
-        target.choose(tried).send(method, message, given, this::answered);
+        target.send(tried, method, message, given, this::answered);
     }
 
     private void answered(UnaryCall.Answer<R> answer) {
@@ -119,7 +130,7 @@ final class Attempts<Q, R, O> {
         long pause = engine.pauseNanos(FIRST_PAUSE, LONGEST_PAUSE, attempts);
         boolean time = deadline - engine.nanoTime() - pause > fairNanos();
         if (!failure.retryable() || !safe || !time || attempts >= MOST_ATTEMPTS) {
-            CallFailure best = mostTelling(failure);
+            CallFailure best = explained(mostTelling(failure));
             outcome.complete(failed.apply(attempts == 1 ? best : summary(best)));
             return;
         }
@@ -133,6 +144,12 @@ final class Attempts<Q, R, O> {
         }
         boolean atOnce = redirected ? redirects <= MOST_REDIRECTS : elsewhere && attempts <= 2;
         again(atOnce ? 0 : pause, failure);
+    }
+
+    private CallFailure explained(CallFailure failure) {
+        return failure.leader().isEmpty() || !engine.nodes().forwardsToLeader()
+                ? failure
+                : failure.withMessage(failure.message() + "; this client has no connection to the leader's address");
     }
 
     /** For a read that its deadline cut off, the error of the attempt before is more precise. */

@@ -186,6 +186,7 @@ final class BatchInFlight {
         void send(Consumer<List<Missed>> then) {
             BatchRequest.Builder request = BatchRequest.newBuilder()
                     .setConsistency(options.level().wire())
+                    .setForwardToLeader(engine.nodes().forwardsToLeader())
                     .setRingEpoch(engine.nodes().topology().epoch());
             indexes.forEach(index -> request.addOperations(Messages.item(items.get(index))));
             long left = Math.max(1, deadline - engine.nanoTime());
@@ -210,7 +211,7 @@ final class BatchInFlight {
                 switch (one.getResultCase()) {
                     case GOT -> {
                         engine.discovery().heard(one.getGot().getServedBy().getRingEpoch(), at);
-                        outcomes.set(index, BatchOutcome.of(Messages.found(one.getGot())));
+                        outcomes.set(index, BatchOutcome.found(one.getGot()));
                     }
                     case WRITTEN -> {
                         engine.discovery().heard(one.getWritten().getServedBy().getRingEpoch(), at);

@@ -17,6 +17,7 @@ import io.kvcluster.proto.kv.ListKeysResponse;
 import io.kvcluster.proto.kv.WriteResponse;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -80,6 +82,48 @@ public final class KvClient implements AutoCloseable {
                 () -> new GetOutcome.Failed(ClientReason.INTERRUPTED.name(), "interrupted while waiting", true));
     }
 
+    /** As {@link #get}, and also returns when the value expires. */
+    public Reading read(ByteString key, RequestOptions options) {
+        return await(
+                readAsync(key, options),
+                () -> Reading.of(
+                        new GetOutcome.Failed(ClientReason.INTERRUPTED.name(), "interrupted while waiting", true)));
+    }
+
+    public CompletableFuture<Reading> readAsync(ByteString key, RequestOptions options) {
+        return read(targets.ofKey(key), key, options, Reading::of, failure -> Reading.of(Messages.notRead(failure)));
+    }
+
+    /** Writes a value that expires at an exact time, for example that of a {@link Reading}. The TTL of the options is not used. */
+    public CompletableFuture<WriteOutcome> putUntilAsync(
+            ByteString key, ByteString value, Instant expiresAt, RequestOptions options) {
+        return bounded(
+                Messages::notWritten,
+                () -> write(
+                        KvServiceGrpc.getPutMethod(),
+                        key,
+                        options,
+                        epoch -> Messages.until(expiresAt, Messages.put(key, value, options, epoch)),
+                        outcome -> outcome,
+                        Messages::notWritten));
+    }
+
+    /** As {@link #putUntilAsync}, with a condition. */
+    public CompletableFuture<ConditionalOutcome> putIfUntilAsync(
+            Condition condition, ByteString key, ByteString value, Instant expiresAt, RequestOptions options) {
+        RequestOptions strong = options.at(Level.STRONG);
+        return bounded(
+                Messages::notWrittenIf,
+                () -> write(
+                        KvServiceGrpc.getPutMethod(),
+                        key,
+                        strong,
+                        epoch -> Messages.putIf(
+                                condition, Messages.until(expiresAt, Messages.put(key, value, strong, epoch))),
+                        ConditionalOutcome.Ended::new,
+                        Messages::notWrittenIf));
+    }
+
     public WriteOutcome put(ByteString key, ByteString value, RequestOptions options) {
         return await(putAsync(key, value, options), KvClient::interruptedWrite);
     }
@@ -123,11 +167,11 @@ public final class KvClient implements AutoCloseable {
 
     /** Reads from this member alone, whether or not it holds the key; with level {@code local} from its disk. */
     public CompletableFuture<GetOutcome> getFromAsync(String storeId, ByteString key, RequestOptions options) {
-        Optional<Node> node = engine.nodes().member(storeId);
-        return node.isEmpty()
+        Optional<Attempts.Target> member = targets.member(storeId);
+        return member.isEmpty()
                 ? CompletableFuture.completedFuture(new GetOutcome.Failed(
                         ClientReason.NODE_UNREACHABLE.name(), "no member has store id " + storeId, true))
-                : getAsync(Targets.only(node.get()), key, options);
+                : getAsync(member.get(), key, options);
     }
 
     public CompletableFuture<WriteOutcome> putAsync(ByteString key, ByteString value, RequestOptions options) {
@@ -209,11 +253,21 @@ public final class KvClient implements AutoCloseable {
      * @return false when the time ran out; operations work all the same, by way of the seeds
      */
     public boolean awaitConnected(Duration timeout) {
+        return awaitTopology(Topology::isConnected, timeout);
+    }
+
+    /** Waits for the cluster's ring, but not for connections to its members. Empty if the time ran out. */
+    public Optional<Ring> awaitRing(Duration timeout) {
+        boolean _ = awaitTopology(topology -> topology.ring().isPresent(), timeout);
+        return ring();
+    }
+
+    private boolean awaitTopology(Predicate<Topology> condition, Duration timeout) {
         CountDownLatch connected = new CountDownLatch(1);
         var check = engine.timer()
                 .scheduleWithFixedDelay(
                         () -> {
-                            if (engine.nodes().topology().isConnected()) {
+                            if (condition.test(engine.nodes().topology())) {
                                 connected.countDown();
                             }
                         },
@@ -246,8 +300,8 @@ public final class KvClient implements AutoCloseable {
      * @param after the last key of the page before; empty for the first page
      */
     public KeysOutcome keys(String storeId, int partition, ByteString after, Duration timeout) {
-        Optional<Node> node = engine.nodes().member(storeId);
-        if (node.isEmpty()) {
+        Optional<Attempts.Target> member = targets.member(storeId);
+        if (member.isEmpty()) {
             return new KeysOutcome.Failed(ClientReason.NODE_UNREACHABLE.name(), "no member has store id " + storeId);
         }
         return await(
@@ -255,7 +309,7 @@ public final class KvClient implements AutoCloseable {
                                 engine,
                                 Attempts.Kind.READ,
                                 KvServiceGrpc.getListKeysMethod(),
-                                Targets.only(node.get()),
+                                member.get(),
                                 timeout,
                                 _ -> ListKeysRequest.newBuilder()
                                         .setPartition(partition)
@@ -298,11 +352,11 @@ public final class KvClient implements AutoCloseable {
     /** One question about the cluster to this member alone. It may be asked again within the time, so it must do no harm twice. */
     <Q, R> CompletableFuture<Answer<R>> ask(
             String storeId, MethodDescriptor<Q, R> method, Q question, Duration timeout) {
-        Optional<Node> node = engine.nodes().member(storeId);
-        return node.isEmpty()
+        Optional<Attempts.Target> member = targets.member(storeId);
+        return member.isEmpty()
                 ? CompletableFuture.completedFuture(
                         new Answer.Failed<>(ClientReason.NODE_UNREACHABLE.name(), "no member has store id " + storeId))
-                : ask(Targets.only(node.get()), method, question, timeout);
+                : ask(member.get(), method, question, timeout);
     }
 
     /** The number of addresses that the client was configured with. */
@@ -372,8 +426,17 @@ public final class KvClient implements AutoCloseable {
     }
 
     private CompletableFuture<GetOutcome> getAsync(Attempts.Target target, ByteString key, RequestOptions options) {
+        return read(target, key, options, Messages::found, Messages::notRead);
+    }
+
+    private <O> CompletableFuture<O> read(
+            Attempts.Target target,
+            ByteString key,
+            RequestOptions options,
+            Function<GetResponse, O> found,
+            Function<CallFailure, O> failed) {
         return bounded(
-                Messages::notRead,
+                failed,
                 () -> new Attempts<>(
                                 engine,
                                 Attempts.Kind.READ,
@@ -384,9 +447,9 @@ public final class KvClient implements AutoCloseable {
                                 (GetResponse response) -> {
                                     engine.discovery()
                                             .heard(response.getServedBy().getRingEpoch());
-                                    return Messages.found(response);
+                                    return found.apply(response);
                                 },
-                                Messages::notRead)
+                                failed)
                         .start());
     }
 
@@ -403,7 +466,9 @@ public final class KvClient implements AutoCloseable {
                         method,
                         targets.ofKey(key),
                         options.timeout(),
-                        request,
+                        epoch -> engine.nodes().forwardsToLeader()
+                                ? Messages.forwardingToLeader(request.apply(epoch))
+                                : request.apply(epoch),
                         (WriteResponse response) -> {
                             engine.discovery().heard(response.getServedBy().getRingEpoch());
                             return ended.apply(Messages.applied(response));

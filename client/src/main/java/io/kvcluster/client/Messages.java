@@ -11,6 +11,7 @@ import io.kvcluster.proto.kv.GetResponse;
 import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.kv.WriteResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -35,6 +36,28 @@ final class Messages {
                 .setContext(options.context())
                 .setTtlMillis(RequestOptions.ttlMillis(options.ttl()))
                 .build();
+    }
+
+    /** Also sets the remaining time as the TTL, for nodes of earlier releases. */
+    static PutRequest until(Instant expiresAt, PutRequest put) {
+        long millis = Math.max(1, expiresAt.toEpochMilli());
+        return put.toBuilder()
+                .setExpiresAtMillis(millis)
+                .setTtlMillis(Math.max(1, millis - System.currentTimeMillis()))
+                .build();
+    }
+
+    /** @param write a put or a delete */
+    @SuppressWarnings("unchecked") // each branch returns the type that it matched
+    static <Q> Q forwardingToLeader(Q write) {
+        return (Q)
+                switch (write) {
+                    case PutRequest put ->
+                        put.toBuilder().setForwardToLeader(true).build();
+                    case DeleteRequest delete ->
+                        delete.toBuilder().setForwardToLeader(true).build();
+                    default -> throw new IllegalArgumentException("not a write: " + write.getClass());
+                };
     }
 
     static DeleteRequest delete(ByteString key, RequestOptions options, long epoch) {

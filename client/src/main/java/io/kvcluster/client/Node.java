@@ -19,6 +19,7 @@ import java.util.function.LongSupplier;
 final class Node {
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int PROVEN = 64;
+    private static final long UNREACHABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_NUDGE_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long MIN_NUDGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -32,6 +33,7 @@ final class Node {
 
     private final AtomicBoolean probing = new AtomicBoolean();
     private volatile long lastSign;
+    private volatile long unreachableFrom;
     private volatile boolean suspect;
     private volatile long nudgeAt;
     private volatile long nudgeDelay = MIN_NUDGE_NANOS;
@@ -44,6 +46,7 @@ final class Node {
         this.nanoTime = nanoTime;
         this.lastSign = nanoTime.getAsLong();
         this.nudgeAt = lastSign;
+        this.unreachableFrom = lastSign;
     }
 
     Address address() {
@@ -85,6 +88,11 @@ final class Node {
     /** A connection stands, as far as this side knows. */
     boolean isReady() {
         return lanes.getFirst().channel().getState(false) == ConnectivityState.READY;
+    }
+
+    /** There has been no connection for longer than a failover takes, or never. */
+    boolean isUnreachable() {
+        return !isReady() && nanoTime.getAsLong() - unreachableFrom >= 0;
     }
 
     /** Others are preferred until it serves a probe. */
@@ -146,6 +154,7 @@ final class Node {
             }
         }
         if (isReady()) {
+            unreachableFrom = now + UNREACHABLE_NANOS;
             nudgeSoon();
         } else if (due) {
             nudgeAt = now + nudgeDelay;

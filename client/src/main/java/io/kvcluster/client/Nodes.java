@@ -31,6 +31,7 @@ final class Nodes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Nodes.class);
 
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FORWARDING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Function<Address, Connection> connector;
     private final KvClientConfig config;
@@ -42,12 +43,14 @@ final class Nodes implements AutoCloseable {
     /** By partition, where a refusal named it: with a single leader that is not always the first replica. */
     private final Map<Integer, Node> leaders = new ConcurrentHashMap<>();
 
+    private volatile long forwardUntil;
     private volatile boolean closed;
 
     Nodes(KvClientConfig config, Function<Address, Connection> connector, LongSupplier nanoTime) {
         this.config = config;
         this.connector = connector;
         this.nanoTime = nanoTime;
+        this.forwardUntil = nanoTime.getAsLong();
         this.seeds = config.seeds().stream().map(this::node).toList();
     }
 
@@ -96,11 +99,19 @@ final class Nodes implements AutoCloseable {
     boolean leads(byte[] key, String name) {
         Topology known = topology.get();
         Node leader = known.node(name);
+        if (leader == null || leader.isUnreachable()) {
+            forwardUntil = nanoTime.getAsLong() + FORWARDING_NANOS;
+        }
         if (leader == null || known.ring().isEmpty()) {
             return false;
         }
         leaders.put(known.ring().get().partitionOf(key), leader);
         return leader.canLead();
+    }
+
+    /** Whether writes ask followers to forward them. They do for a while after a follower named a leader to which there is no connection. */
+    boolean forwardsToLeader() {
+        return forwardUntil - nanoTime.getAsLong() > 0;
     }
 
     /** Any node: a good one that was not tried yet, else a connected one, else a seed. */

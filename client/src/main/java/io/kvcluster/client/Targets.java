@@ -1,6 +1,7 @@
 package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
+import java.util.Optional;
 import java.util.Set;
 
 /** The nodes that may serve a request, in the order in which its attempts try them. */
@@ -21,7 +22,7 @@ record Targets(Nodes nodes) {
 
             @Override
             public boolean canAsk(String leader) {
-                return nodes.leads(bytes, leader);
+                return nodes.leads(bytes, leader) || nodes.forwardsToLeader();
             }
         };
     }
@@ -38,6 +39,11 @@ record Targets(Nodes nodes) {
                 return nodes.all().size() > 1;
             }
         };
+    }
+
+    /** Empty if the ring has no such member. */
+    Optional<Attempts.Target> member(String storeId) {
+        return nodes.member(storeId).map(node -> new MemberTarget(nodes, storeId, node));
     }
 
     static Attempts.Target only(Node node) {

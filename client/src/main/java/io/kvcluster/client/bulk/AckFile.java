@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,7 +44,9 @@ public record AckFile(Map<ByteString, Expected> keys) {
 
         /** Whether this is the value that was acknowledged last. */
         boolean is(Entry entry) {
-            return ttlMillis == entry.ttl().toMillis() && sha256.equals(Sha256.of(entry.value()));
+            boolean sameExpiry = ttlMillis > 0
+                    || expires == entry.expiresAt().map(Instant::toEpochMilli).orElse(0L);
+            return sameExpiry && ttlMillis == entry.ttl().toMillis() && sha256.equals(Sha256.of(entry.value()));
         }
 
         /** @param now in ms since 1970 */

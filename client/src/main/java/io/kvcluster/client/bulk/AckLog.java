@@ -57,11 +57,14 @@ public final class AckLog implements Closeable {
     void acknowledged(Entry entry, long version, long now) throws IOException {
         ObjectNode json = JSON.createObjectNode();
         KeyText.write(json, entry.key());
-        json.put("version", version).put("sha256", Sha256.of(entry.value()));
+        json.put("version", version)
+                .put("versionString", Long.toUnsignedString(version))
+                .put("sha256", Sha256.of(entry.value()));
         long ttl = entry.ttl().toMillis();
         if (ttl > 0) {
             json.put("ttlMillis", ttl).put("expires", now + ttl);
         }
+        entry.expiresAt().ifPresent(time -> json.put("expires", time.toEpochMilli()));
         append(acknowledged, json);
     }
 

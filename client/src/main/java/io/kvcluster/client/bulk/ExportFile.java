@@ -70,10 +70,15 @@ public final class ExportFile implements Closeable {
      */
     public static ExportFile open(Path file, boolean resume) throws IOException {
         Path progressFile = file.resolveSibling(file.getFileName() + ".progress");
+        boolean resumable = Files.exists(progressFile);
+        if (Files.exists(file) && !resumable && (!resume || Files.size(file) > 0)) {
+            throw new IOException(file + " exists already and has no " + progressFile.getFileName()
+                    + ", so it is not an interrupted export. It was not changed: remove it, or name another file");
+        }
         if (!resume && Files.exists(file)) {
             throw new FileAlreadyExistsException(file.toString());
         }
-        Progress progress = resume && Files.exists(progressFile) ? read(progressFile) : Progress.BEGIN;
+        Progress progress = resume && resumable ? read(progressFile) : Progress.BEGIN;
         FileChannel lines = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lines.size() < progress.bytes()) {
@@ -83,7 +88,9 @@ public final class ExportFile implements Closeable {
             boolean packed = file.toString().endsWith(".gz") && (progress.bytes() == 0 || beginsPacked(file));
             lines.truncate(progress.bytes());
             lines.position(progress.bytes());
-            return new ExportFile(progressFile, lines, packed, progress);
+            ExportFile opened = new ExportFile(progressFile, lines, packed, progress);
+            opened.save(); // before the first line, so that an interrupted export always has a progress file
+            return opened;
         } catch (IOException e) {
             lines.close();
             throw e;
@@ -107,7 +114,10 @@ public final class ExportFile implements Closeable {
         for (Entry entry : entries) {
             ObjectNode json = JSON.createObjectNode();
             KeyText.write(json, entry.key());
-            KeyText.write(json, "value", "encoding", entry.value());
+            writeValue(json, entry);
+            entry.siblings()
+                    .forEach(sibling ->
+                            writeValue(json.withArrayProperty("siblings").addObject(), sibling));
             text.append(JSON.writeValueAsString(json)).append('\n');
         }
         byte[] plain = text.toString().getBytes(StandardCharsets.UTF_8);
@@ -126,6 +136,11 @@ public final class ExportFile implements Closeable {
                 progress.bytes() + bytes.length,
                 progress.gaps().plus(gaps));
         save();
+    }
+
+    private static void writeValue(ObjectNode json, Entry entry) {
+        KeyText.write(json, "value", "encoding", entry.value());
+        entry.expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
     }
 
     private static byte[] gzip(byte[] plain) throws IOException {

@@ -46,7 +46,7 @@ public final class Exporter {
         return bytes;
     }
 
-    /** Keys of which only the newest of several values was written, in this run. */
+    /** Keys that had several values, in this run. At level local, only the newest value is written. */
     public long withSiblings() {
         return withSiblings.get();
     }

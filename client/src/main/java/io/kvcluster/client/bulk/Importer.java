@@ -6,6 +6,8 @@ import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.records.Entry;
 import io.kvcluster.client.records.RecordSource;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,8 @@ public final class Importer {
     private final Survey survey;
     private final ImportProgress progress = new ImportProgress();
     private final Semaphore room;
+    private final LongAdder expired = new LongAdder();
+    private final LongAdder withSiblings = new LongAdder();
     private final Map<ByteString, CompletableFuture<Void>> lastOfKey = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Problem> problems = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable IOException> logFailure = new AtomicReference<>();
@@ -58,6 +63,16 @@ public final class Importer {
         return progress;
     }
 
+    /** Records that were skipped because their expiry time had passed. */
+    public long expired() {
+        return expired.sum();
+    }
+
+    /** Records with several values. */
+    public long withSiblings() {
+        return withSiblings.sum();
+    }
+
     /** The first records that were not acknowledged, at most 100. */
     public List<Problem> problems() {
         return List.copyOf(problems);
@@ -76,15 +91,25 @@ public final class Importer {
                 if (survey.isDone(progress.read(), entry.get())) {
                     progress.skipped.increment();
                 } else {
-                    room.acquire();
-                    throwLogFailure();
-                    begin(new Record(entry.get(), source.line()));
+                    store(entry.get().liveValues(Instant.now()));
                 }
             }
         } finally {
             room.acquire(options.concurrency());
         }
         throwLogFailure();
+    }
+
+    /** @param values of one record, oldest first. They are written without a context, so that a cluster that keeps siblings keeps them all */
+    private void store(List<Entry> values) throws IOException, InterruptedException {
+        if (values.isEmpty()) {
+            expired.increment();
+            return;
+        }
+        withSiblings.add(values.size() > 1 ? 1 : 0);
+        throwLogFailure();
+        room.acquire();
+        begin(new Record(values, source.line()));
     }
 
     private void begin(Record record) {
@@ -107,25 +132,36 @@ public final class Importer {
 
     /** One record on its way. */
     private final class Record {
-        private final Entry entry;
+        private final Iterator<Entry> remaining;
+        private volatile Entry entry;
         private final long line;
         private final long giveUpAt = System.nanoTime() + options.giveUpAfter().toNanos();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private WriteOutcome.@Nullable Unknown unknown;
 
-        Record(Entry entry, long line) {
-            this.entry = entry;
+        Record(List<Entry> values, long line) {
+            this.remaining = values.iterator();
+            this.entry = remaining.next();
             this.line = line;
         }
 
         CompletableFuture<Void> put() {
-            client.putAsync(entry.key(), entry.value(), options.request().lasting(entry.ttl()))
+            Entry next = entry;
+            next.expiresAt()
+                    .map(time -> client.putUntilAsync(next.key(), next.value(), time, options.request()))
+                    .orElseGet(() -> client.putAsync(
+                            next.key(), next.value(), options.request().lasting(next.ttl())))
                     .thenAccept(this::answered);
             return ended;
         }
 
         private void answered(WriteOutcome outcome) {
             switch (outcome) {
+                case WriteOutcome.Applied _
+                when remaining.hasNext() -> {
+                    entry = remaining.next();
+                    var _ = put();
+                }
                 case WriteOutcome.Applied applied -> acknowledged(applied);
                 case WriteOutcome.NotApplied refused -> againOrEnd(refused.retryable(), refused);
                 case WriteOutcome.Unknown lost -> {

@@ -90,11 +90,13 @@ final class PartitionKeys {
                 }
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException("only " + pages.size() + " of the "
-                        + quorum.members().size() + " replicas of partition " + partition
-                        + " could list their keys, so acknowledged keys could be missing: "
-                        + String.join("; ", failures)
-                        + "\nIf the other replicas are lost, use --consistency local to export the surviving data");
+                throw new IOException(
+                        "only " + pages.size() + " of the "
+                                + quorum.members().size() + " replicas of partition " + partition
+                                + " could list their keys, so acknowledged keys could be missing: "
+                                + String.join("; ", failures)
+                                + "\nIf the other replicas are lost, use --consistency local to export the surviving data"
+                                + "\nNodes of earlier releases do not relay requests: if their addresses are unreachable from here, use --forward");
             }
             Thread.sleep(RETRY_PAUSE);
         }

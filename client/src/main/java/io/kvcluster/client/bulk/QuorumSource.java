@@ -4,12 +4,14 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.Reading;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.records.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** Lists keys at a quorum of replicas and reads each value at the requested level. Fails rather than omit an acknowledged key. */
 final class QuorumSource implements ExportSource {
@@ -40,14 +42,15 @@ final class QuorumSource implements ExportSource {
     }
 
     private Chunk read(List<ByteString> keys) throws IOException {
-        List<CompletableFuture<GetOutcome>> reads =
-                keys.stream().map(key -> client.getAsync(key, request)).toList();
+        List<CompletableFuture<Reading>> reads =
+                keys.stream().map(key -> client.readAsync(key, request)).toList();
         List<Entry> entries = new ArrayList<>(keys.size());
         int withSiblings = 0;
         for (int i = 0; i < keys.size(); i++) {
-            switch (reads.get(i).join()) {
+            Reading reading = reads.get(i).join();
+            switch (reading.outcome()) {
                 case GetOutcome.Found found -> {
-                    entries.add(new Entry(keys.get(i), found.value()));
+                    entries.add(entry(keys.get(i), found, reading));
                     withSiblings += found.siblings().isEmpty() ? 0 : 1;
                 }
                 case GetOutcome.NotFound _ -> {}
@@ -57,5 +60,18 @@ final class QuorumSource implements ExportSource {
             }
         }
         return new Chunk(entries, keys.getLast(), withSiblings, keys.size() - entries.size(), ExportGaps.NONE);
+    }
+
+    private static Entry entry(ByteString key, GetOutcome.Found found, Reading reading) {
+        List<Entry> older = IntStream.range(0, found.siblings().size())
+                .filter(i -> !found.siblings().get(i).deleted())
+                .skip(1)
+                .mapToObj(i -> new Entry(
+                        key,
+                        found.siblings().get(i).value(),
+                        reading.siblingsExpireAt().get(i),
+                        List.of()))
+                .toList();
+        return new Entry(key, found.value(), reading.expiresAt(), older);
     }
 }

@@ -11,6 +11,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -145,7 +146,10 @@ final class SurvivorSource implements ExportSource {
                 unapplied++;
             }
             if (latest != null && latest.hasValue()) {
-                entries.add(new Entry(latest.getKey(), latest.getValue()));
+                Optional<Instant> expiresAt = Optional.of(latest.getExpiresAtMillis())
+                        .filter(millis -> millis != 0)
+                        .map(Instant::ofEpochMilli);
+                entries.add(new Entry(latest.getKey(), latest.getValue(), expiresAt, List.of()));
                 withSiblings += latest.getHasSiblings() ? 1 : 0;
             } else if (version > 0) {
                 gone++;

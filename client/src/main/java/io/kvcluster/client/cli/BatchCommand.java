@@ -40,6 +40,9 @@ final class BatchCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
+    @Mixin
+    private ExitCodeOption exitCodes;
+
     @Parameters(paramLabel = "FILE", description = "- is standard input.")
     private String file;
 
@@ -51,15 +54,23 @@ final class BatchCommand implements Callable<Integer> {
         }
         try (KvClient client = connection.open()) {
             // The ring spares hops: wait for it, but work without.
-            boolean _ = client.awaitConnected(connection.timeout().dividedBy(2));
+            var _ = client.awaitRing(connection.timeout().dividedBy(2));
             List<BatchOutcome> outcomes = client.conditionalBatch(items, connection.options(consistency.level()));
             print(items, outcomes);
-            return outcomes.stream()
-                    .map(BatchOutcome::outcome)
-                    .filter(outcome -> !(outcome instanceof GetOutcome.NotFound))
-                    .mapToInt(Outcomes::exitCode)
+            if (Deletes.keepsSiblings(client.ring()) && items.stream().anyMatch(BatchItem.Delete.class::isInstance)) {
+                output.complain(
+                        "warning: this cluster keeps concurrent values, so a delete in a batch does not remove existing ones. Use kv delete");
+            }
+            int worst = outcomes.stream()
+                    .filter(each -> each.mismatch().isEmpty() && !(each.outcome() instanceof GetOutcome.NotFound))
+                    .mapToInt(each -> Outcomes.exitCode(each.outcome()))
                     .max()
                     .orElse(ExitCode.DONE);
+            return worst == ExitCode.DONE
+                            && outcomes.stream()
+                                    .anyMatch(each -> each.mismatch().isPresent())
+                    ? exitCodes.negative()
+                    : worst;
         }
     }
 
@@ -79,6 +90,7 @@ final class BatchCommand implements Callable<Integer> {
             ByteString key = items.get(i).key();
             ObjectNode json = Outcomes.json(key, outcomes.get(i).outcome());
             outcomes.get(i).mismatch().ifPresent(mismatch -> json.put("version", mismatch.version()));
+            outcomes.get(i).expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
             results.add(json);
             table.row(
                     KeyText.of(key),

@@ -23,8 +23,7 @@ final class ClusterQueries {
         GetNodesResponse nodes = nodes(client, connection);
         Optional<Ring> ring = client.ring();
         if (ring.isEmpty() && nodes.getRingEpoch() > 0) {
-            boolean _ = client.awaitConnected(connection.timeout());
-            ring = client.ring();
+            ring = client.awaitRing(connection.timeout());
         }
         return new ClusterView(
                 ring.orElseThrow(() -> new Errors.CommandFailure(

@@ -27,8 +27,8 @@ final class ConditionOptions {
         try {
             return new Condition.Version(Long.parseUnsignedLong(given.strip()));
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(
-                    "--if-version is '" + given + "', but must be the version that an answer showed, or 0");
+            throw new IllegalArgumentException("--if-version is '" + given
+                    + "', but must be the version that an answer showed, or 0. In JSON, read .versionString");
         }
     }
 }

@@ -5,6 +5,7 @@ import io.kvcluster.client.Condition;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "delete", mixinStandardHelpOptions = true, description = "Removes a key.")
+@Command(name = "delete", mixinStandardHelpOptions = true, description = "Removes a key, or all keys with a prefix.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class DeleteCommand implements Callable<Integer> {
     @Mixin
@@ -25,11 +26,20 @@ final class DeleteCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
+    @Mixin
+    private ExitCodeOption exitCodes;
+
     @Parameters(paramLabel = "KEY", description = "1 to 4096 bytes.")
     private String key;
 
     @Option(names = "--base64", description = "KEY is base64.")
     private boolean base64;
+
+    @Option(names = "--prefix", description = "Removes every key that begins with KEY. This is not atomic.")
+    private boolean prefix;
+
+    @Option(names = "--dry-run", description = "With --prefix: lists the keys and removes nothing.")
+    private boolean dryRun;
 
     @Option(
             names = "--context",
@@ -42,16 +52,32 @@ final class DeleteCommand implements Callable<Integer> {
     private @Nullable ConditionOptions only;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
         RequestOptions options =
                 connection.options(consistency.level()).after(ByteString.copyFrom(Outcomes.bytes(context, true)));
         Condition condition = only == null ? null : only.condition();
+        if (dryRun && !prefix) {
+            throw new IllegalArgumentException("--dry-run needs --prefix");
+        }
+        if (prefix && name.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the prefix is empty, but must have at least one byte: it would match every key");
+        }
+        if (prefix && (condition != null || !context.isEmpty())) {
+            throw new IllegalArgumentException(
+                    "--prefix cannot be combined with --context or a condition, which apply to one key");
+        }
         try (KvClient client = connection.open()) {
-            if (condition != null) {
-                return Outcomes.print(output, "delete of", name, client.deleteIf(condition, name, options));
+            if (prefix) {
+                PrefixDelete delete = new PrefixDelete(client, options, output, name);
+                return dryRun ? delete.preview() : delete.run();
             }
-            WriteOutcome outcome = client.delete(name, options);
+            if (condition != null) {
+                return Outcomes.print(
+                        output, "delete of", name, condition, client.deleteIf(condition, name, options), exitCodes);
+            }
+            WriteOutcome outcome = new Deletes(client, options).delete(name).join();
             Outcomes.print(output, "delete of", name, outcome);
             return Outcomes.exitCode(outcome);
         }

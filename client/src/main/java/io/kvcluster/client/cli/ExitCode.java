@@ -7,6 +7,8 @@ final class ExitCode {
     static final int USAGE = 2;
     /** A write may or may not have been applied. */
     static final int UNKNOWN = 3;
+    /** Only with --detailed-exit-codes: the key has no value, or a condition does not hold. */
+    static final int NEGATIVE = 4;
 
     private ExitCode() {}
 }

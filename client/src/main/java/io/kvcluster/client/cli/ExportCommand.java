@@ -61,7 +61,7 @@ final class ExportCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         try (ExportFile lines = open();
                 KvClient client = level == Level.LOCAL ? SurvivorConnection.open(connection) : connection.open()) {
-            if (!client.awaitConnected(connection.timeout()) && client.ring().isEmpty()) {
+            if (client.awaitRing(connection.timeout()).isEmpty()) {
                 throw new IOException(ClusterQueries.unreachable(connection, "no ring", "NO_RING"));
             }
             Ring ring = client.ring().orElseThrow();
@@ -89,7 +89,7 @@ final class ExportCommand implements Callable<Integer> {
                 throw new ParameterException(
                         spec.commandLine(), "--resume needs a file: what standard output was given is gone");
             }
-            return ExportFile.into(output.bytes().orElse(System.out));
+            return ExportFile.into(output.stream());
         }
         try {
             return ExportFile.open(Path.of(file), resume);
@@ -122,6 +122,10 @@ final class ExportCommand implements Callable<Integer> {
             gaps.writeTo(json);
             output.complain(ExportWarnings.of(gaps));
         }
+        if (level == Level.LOCAL && exporter.withSiblings() > 0) {
+            output.complain("warning: " + Units.count(exporter.withSiblings())
+                    + " keys have several values (siblings). At level local, only the newest of each is exported");
+        }
         if (file.equals("-")) {
             output.hint(Units.count(exporter.exported()) + " keys in " + Units.duration(elapsed(begin)));
             return;
@@ -134,8 +138,7 @@ final class ExportCommand implements Callable<Integer> {
                     Units.duration(elapsed(begin)),
                     gaps.isEmpty() ? "" : " (partial export)");
             if (exporter.withSiblings() > 0) {
-                out.println(Units.count(exporter.withSiblings())
-                        + " keys have several values (siblings): only the newest of each is written");
+                out.println(Units.count(exporter.withSiblings()) + " keys have several values (siblings)");
             }
         });
         output.hint("Into another cluster: kv import " + file + " --acked imported.log --server HOST:PORT");

@@ -3,6 +3,7 @@ package io.kvcluster.client.cli;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.Reading;
 import io.kvcluster.client.bulk.KeyText;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,6 +36,9 @@ final class GetCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
+    @Mixin
+    private ExitCodeOption exitCodes;
+
     @Parameters(paramLabel = "KEY", description = "1 to 4096 bytes.")
     private String key;
 
@@ -51,25 +55,26 @@ final class GetCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
         try (KvClient client = connection.open()) {
-            GetOutcome outcome = client.get(name, connection.options(consistency.level()));
+            Reading reading = client.read(name, connection.options(consistency.level()));
+            GetOutcome outcome = reading.outcome();
             if (outcome instanceof GetOutcome.Found found
                     && writeBytes(found.value().toByteArray())) {
                 tell(found);
             } else {
-                output.result(Outcomes.json(name, outcome), out -> print(out, outcome));
+                output.result(Outcomes.json(name, reading), out -> print(out, outcome));
             }
+            reading.expiresAt().ifPresent(time -> output.hint("expires at " + time));
             if (output.isForPeople()) {
                 Outcomes.complain(output, "get of", name, outcome);
             }
-            return Outcomes.exitCode(outcome);
+            return outcome instanceof GetOutcome.NotFound ? exitCodes.negative() : Outcomes.exitCode(outcome);
         }
     }
 
     /** @return whether the value has gone where it should, and nothing else may go to standard output */
     private boolean writeBytes(byte[] value) throws IOException {
         String to = file;
-        Optional<OutputStream> bytes =
-                "-".equals(to) ? Optional.of(output.bytes().orElse(System.out)) : output.bytes();
+        Optional<OutputStream> bytes = "-".equals(to) ? Optional.of(output.stream()) : output.bytes();
         if (to != null && !to.equals("-")) {
             Files.write(Path.of(to), value);
             return output.isForPeople();

@@ -120,6 +120,7 @@ final class ImportCommand implements Callable<Integer> {
                 RecordSource source = input.records(in, reading.options())) {
             preview.read(source);
             preview.print(output, source.form());
+            source.warnings().forEach(this::warn);
             return ExitCode.DONE;
         } catch (IOException e) {
             throw input.problem(e, "Nothing was stored.");
@@ -141,6 +142,7 @@ final class ImportCommand implements Callable<Integer> {
                         output.err(),
                         () -> Units.progress(in.fraction()) + Units.count(survey.records()) + " records looked at")) {
             survey.read(source);
+            source.warnings().forEach(this::warn);
             return survey;
         } catch (IOException e) {
             throw input.problem(e, "Nothing was stored.");
@@ -163,9 +165,25 @@ final class ImportCommand implements Callable<Integer> {
                         "Of the records before it "
                                 + Units.count(importer.progress().acknowledged()) + " are stored.");
             }
+            if (!input.isFile()) {
+                source.warnings()
+                        .forEach(this::warn); // a file was surveyed, and its warnings printed, before the first write
+            }
+            if (importer.expired() > 0) {
+                warn(Units.count(importer.expired()) + " records have expired and were skipped");
+            }
+            if (importer.withSiblings() > 0 && !Deletes.keepsSiblings(client.awaitRing(connection.timeout()))) {
+                warn(
+                        Units.count(importer.withSiblings())
+                                + " records have siblings, but this cluster keeps only the newest value of a key. To keep them all, set spec.conflictResolution to Siblings");
+            }
             report(importer, source.form(), elapsed(begin));
             return exitCode(importer.progress());
         }
+    }
+
+    private void warn(String warning) {
+        output.complain("warning: " + warning);
     }
 
     private static int exitCode(ImportProgress progress) {
@@ -210,6 +228,7 @@ final class ImportCommand implements Callable<Integer> {
         ObjectNode json = Output.object().put("form", form);
         json.put("read", progress.read()).put("skipped", progress.skipped());
         json.put("acknowledged", progress.acknowledged()).put("failed", progress.failed());
+        json.put("expired", importer.expired());
         json.put("unknown", progress.unknown()).put("retries", progress.retries());
         json.put("seconds", elapsed.toMillis() / 1e3);
         problems(json.putArray("problems"), importer.problems());

@@ -34,7 +34,9 @@ final class ImportPreview {
         Table table = new Table("+LINE", "KEY", "VALUE", "TTL");
         for (int i = 0; i < first.size(); i++) {
             Entry entry = first.get(i);
-            String ttl = entry.ttl().isZero() ? "" : Units.duration(entry.ttl());
+            String ttl = entry.ttl().isZero()
+                    ? entry.expiresAt().map(time -> "until " + time).orElse("")
+                    : Units.duration(entry.ttl());
             ObjectNode one = array.addObject().put("line", lines.get(i));
             KeyText.write(one, entry.key());
             KeyText.write(one, "value", "encoding", entry.value());

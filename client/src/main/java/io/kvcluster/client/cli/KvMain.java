@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
             "",
             "The server is --server, else $KV_SERVER, else localhost:50051.",
             "Where a FILE is asked, - is standard input or output. A KEY or a VALUE is text as it stands, also @name.",
-            "Exit codes: 0 done, 1 failed, 2 usage, 3 unknown outcome (a write may have been applied)."
+            "Exit codes: 0 done, 1 failed, 2 usage, 3 unknown outcome (a write may have been applied).",
+            "With --detailed-exit-codes, 4: the key has no value, or a condition does not hold."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class KvMain implements Runnable {
@@ -79,16 +80,22 @@ public final class KvMain implements Runnable {
 
     public static void main(String[] args) {
         Logs.warningsToStandardError();
-        PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
+        StandardOutput standard = new StandardOutput();
+        PrintWriter out = new PrintWriter(standard, false, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
         int code;
         try {
-            code = run(new KvMain(bytesWanted() ? System.out : null), out, err, Arguments.exact(args));
+            code = run(new KvMain(bytesWanted() ? standard : null), out, err, Arguments.exact(args));
         } catch (IllegalArgumentException notText) {
             err.println("kv: " + notText.getMessage());
             code = ExitCode.USAGE;
         }
         out.flush();
+
+        if (standard.failure().isPresent() && code == ExitCode.DONE) {
+            err.println("kv: " + standard.failure().get().getMessage());
+            code = ExitCode.FAILED;
+        }
         err.flush();
         System.exit(code);
     }

@@ -3,12 +3,15 @@ package io.kvcluster.client.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.Condition;
 import io.kvcluster.client.ConditionalOutcome;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.Outcome;
+import io.kvcluster.client.Reading;
 import io.kvcluster.client.ServedBy;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.bulk.KeyText;
+import io.kvcluster.client.records.Bytes;
 import java.util.Base64;
 
 /** Outcomes of single operations: printed, as objects for programs, and as exit codes. */
@@ -50,7 +53,13 @@ final class Outcomes {
     }
 
     /** Returns the exit code. */
-    static int print(Output output, String what, ByteString key, ConditionalOutcome outcome) {
+    static int print(
+            Output output,
+            String what,
+            ByteString key,
+            Condition condition,
+            ConditionalOutcome outcome,
+            ExitCodeOption exitCodes) {
         switch (outcome) {
             case ConditionalOutcome.Ended(WriteOutcome ended) -> {
                 print(output, what, key, ended);
@@ -69,9 +78,30 @@ final class Outcomes {
                             + (version == 0 ? "has no value" : "has version " + Long.toUnsignedString(version))
                             + " [VERSION_MISMATCH]");
                 }
-                return ExitCode.FAILED;
+                if (condition instanceof Condition.Version(long expected)
+                        && Math.abs(expected - version) <= Math.ulp((double) version)
+                        && isRounded(expected)) {
+                    output.complain("--if-version " + expected
+                            + " looks like a rounded JSON number. Read .versionString instead of .version");
+                }
+                return exitCodes.negative();
             }
         }
+    }
+
+    /** Whether a program that holds numbers as doubles could have printed it: exactly, or with 17 significant digits. */
+    private static boolean isRounded(long version) {
+        return (long) (double) version == version || version % 10 == 0;
+    }
+
+    static ObjectNode json(ByteString key, Reading reading) {
+        ObjectNode json = json(key, reading.outcome());
+        reading.expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
+        for (int i = 0; i < reading.siblingsExpireAt().size(); i++) {
+            ObjectNode sibling = (ObjectNode) json.path("siblings").path(i);
+            reading.siblingsExpireAt().get(i).ifPresent(time -> sibling.put("expiresAt", time.toString()));
+        }
+        return json;
     }
 
     static void print(Output output, String what, ByteString key, WriteOutcome outcome) {
@@ -115,7 +145,7 @@ final class Outcomes {
             return ByteString.copyFromUtf8(text).toByteArray();
         }
         try {
-            return Base64.getDecoder().decode(text);
+            return Bytes.base64(text, "the argument").toByteArray();
         } catch (IllegalArgumentException _) {
             throw new IllegalArgumentException("'" + text + "' is not base64");
         }

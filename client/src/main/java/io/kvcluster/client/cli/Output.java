@@ -50,6 +50,7 @@ final class Output {
     /** The result: the object for programs, or what {@code people} prints. */
     void result(JsonNode programs, Consumer<PrintWriter> people) {
         PrintWriter out = out();
+        addVersionStrings(programs);
         try {
             switch (form) {
                 case TABLE -> people.accept(out);
@@ -62,9 +63,24 @@ final class Output {
         out.flush();
     }
 
+    /** Versions exceed 2^53, so jq and JavaScript round them as numbers. */
+    private static void addVersionStrings(JsonNode node) {
+        node.forEach(Output::addVersionStrings);
+        if (node instanceof ObjectNode object && object.path("version").isIntegralNumber()) {
+            object.put(
+                    "versionString",
+                    Long.toUnsignedString(object.path("version").longValue()));
+        }
+    }
+
     /** Takes a value's bytes as they are; empty where a person reads them. */
     Optional<OutputStream> bytes() {
         return isForPeople() && spec.root().userObject() instanceof KvMain main ? main.bytes() : Optional.empty();
+    }
+
+    /** Standard output as bytes, whatever the output form. */
+    OutputStream stream() {
+        return spec.root().userObject() instanceof KvMain main ? main.bytes().orElse(System.out) : System.out;
     }
 
     /** A hint for the next step; only for people. */

@@ -35,6 +35,9 @@ final class PutCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
+    @Mixin
+    private ExitCodeOption exitCodes;
+
     @Parameters(index = "0", paramLabel = "KEY", description = "1 to 4096 bytes.")
     private String key;
 
@@ -80,7 +83,8 @@ final class PutCommand implements Callable<Integer> {
         Condition condition = only == null ? null : only.condition();
         try (KvClient client = connection.open()) {
             if (condition != null) {
-                return Outcomes.print(output, "put of", name, client.putIf(condition, name, bytes, options));
+                return Outcomes.print(
+                        output, "put of", name, condition, client.putIf(condition, name, bytes, options), exitCodes);
             }
             WriteOutcome outcome = client.put(name, bytes, options);
             Outcomes.print(output, "put of", name, outcome);

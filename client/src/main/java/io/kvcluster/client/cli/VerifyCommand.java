@@ -2,6 +2,10 @@ package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.kvcluster.client.Address;
+import io.kvcluster.client.ClientReason;
+import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.bulk.AckFile;
@@ -11,9 +15,13 @@ import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,6 +38,9 @@ import picocli.CommandLine.Option;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class VerifyCommand implements Callable<Integer> {
+    private static final Set<String> NO_CONNECTION =
+            Set.of(ClientReason.NODE_UNREACHABLE.name(), ClientReason.NO_ANSWER.name());
+
     private static final int SHOWN = 50;
 
     @Mixin
@@ -77,15 +88,13 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private int verify(KvClient client, AckFile file) throws IOException, InterruptedException {
-        if (!client.awaitConnected(connection.timeout()) && client.ring().isEmpty()) {
+        if (client.awaitRing(connection.timeout()).isEmpty()) {
             throw new IOException("no ring from " + connection.serversText()
                     + ": is the cluster running, and has it a ring? See: kv status");
         }
         Ring ring = client.ring().orElseThrow();
-        if (replicas && !client.unconnected().isEmpty()) {
-            throw new IOException(
-                    "--replicas asks every node, but these cannot be reached from here: " + client.unconnected()
-                            + "\nRun it where they can, for example in a pod; see kv nodes for who is down.");
+        if (replicas) {
+            requireEveryMember(client, ring);
         }
         Verifier verifier = new Verifier(client, file, connection.options(level), replicas);
         long begin = System.nanoTime();
@@ -155,5 +164,25 @@ final class VerifyCommand implements Callable<Integer> {
 
     private static String label(Verifier.Finding finding) {
         return finding.kind().name().toLowerCase(Locale.ROOT);
+    }
+
+    private void requireEveryMember(KvClient client, Ring ring) throws IOException {
+        ByteString probe = ByteString.copyFromUtf8("kvcluster.probe");
+        Map<String, CompletableFuture<GetOutcome>> reads = new LinkedHashMap<>();
+        ring.members()
+                .forEach(member -> reads.put(
+                        member.getName(),
+                        client.getFromAsync(member.getStoreId(), probe, connection.options(Level.LOCAL))));
+        Map<String, Address> unreachable = new LinkedHashMap<>(client.addresses());
+        reads.forEach((name, read) -> {
+            if (!(read.join() instanceof GetOutcome.Failed failed && NO_CONNECTION.contains(failed.reason()))) {
+                unreachable.remove(name);
+            }
+        });
+        if (!unreachable.isEmpty()) {
+            throw new IOException(
+                    "--replicas reads from every member, but these cannot be reached from here: " + unreachable
+                            + "\nSee kv nodes for members that are down. Nodes of earlier releases need --forward.");
+        }
     }
 }

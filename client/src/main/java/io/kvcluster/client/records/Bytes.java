@@ -31,10 +31,15 @@ public final class Bytes {
         }
     }
 
-    /** @throws IllegalArgumentException when it is none */
+    /**
+     * Decodes either alphabet of RFC 4648.
+     *
+     * @throws IllegalArgumentException if the text is not base64
+     */
     public static ByteString base64(String text, String what) {
         try {
-            return ByteString.copyFrom(Base64.getDecoder().decode(text));
+            boolean url = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
+            return ByteString.copyFrom((url ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(text));
         } catch (IllegalArgumentException e) {
             String some = text.length() > 40 ? text.substring(0, 40) + "…" : text;
             throw new IllegalArgumentException(what + " is not base64: \"" + some + "\"", e);

@@ -2,6 +2,7 @@ package io.kvcluster.client.records;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,8 +18,10 @@ import java.util.stream.Stream;
 final class CsvRecords implements RecordSource {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
     private static final int MOST_LINES_ABOVE = 20;
+    private static final int LONGEST_NAME = 256;
     /** Headers are read in any case. */
-    private static final Map<String, String> NAMES = Stream.of("key", "value", "ttl", "keyEncoding", "encoding")
+    private static final Map<String, String> NAMES = Stream.of(
+                    "key", "value", "ttl", "keyEncoding", "encoding", "expiresAt")
             .collect(Collectors.toMap(name -> name.toLowerCase(Locale.ROOT), name -> name));
 
     private final CsvRows rows;
@@ -26,6 +29,9 @@ final class CsvRecords implements RecordSource {
     private char separator;
     private List<String> header = List.of();
     private long headerLine;
+    private final List<String> above = new ArrayList<>();
+    private long repeatedHeaders;
+    private long firstRepeatedHeader;
     private long line;
 
     /** @throws IOException when no header is found, saying how to add one */
@@ -35,9 +41,12 @@ final class CsvRecords implements RecordSource {
         String first = "";
         while (header.isEmpty() && rows.hasNext() && rows.line() <= MOST_LINES_ABOVE) {
             headerLine = rows.line();
-            String above = rows.plain();
-            first = first.isBlank() ? above : first;
-            findHeader(above);
+            String candidate = rows.plain();
+            first = first.isBlank() ? candidate : first;
+            findHeader(candidate);
+            if (header.isEmpty()) {
+                above.add(candidate);
+            }
         }
         if (header.isEmpty() && !first.isBlank()) {
             String shown = first.length() > 60 ? first.substring(0, 60) + "…" : first;
@@ -77,11 +86,48 @@ final class CsvRecords implements RecordSource {
         while (rows.hasNext()) {
             line = rows.line();
             List<String> cells = rows.row(separator);
-            if (!cells.stream().allMatch(String::isBlank)) {
+            if (!cells.stream().allMatch(String::isBlank) && !skipsAsHeader(cells)) {
                 return Optional.of(entry(cells));
             }
         }
         return Optional.empty();
+    }
+
+    /** Tables that were concatenated repeat the header, often after a byte order mark. */
+    private boolean skipsAsHeader(List<String> cells) throws IOException {
+        List<String> names = cells.stream()
+                .map(cell -> cell.length() > LONGEST_NAME
+                        ? ""
+                        : cell.replace("\uFEFF", "").replace("\"", "").strip())
+                .map(name -> NAMES.getOrDefault(name.toLowerCase(Locale.ROOT), name))
+                .toList();
+        if (!names.contains("key") || !names.contains("value")) {
+            return false;
+        }
+        if (!names.equals(header)) {
+            throw new IOException("line " + line + ": this is another header than that in line " + headerLine
+                    + ". Import the tables one by one");
+        }
+        firstRepeatedHeader = repeatedHeaders++ == 0 ? line : firstRepeatedHeader;
+        return true;
+    }
+
+    @Override
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        long skipped = above.stream()
+                .filter(text -> !text.startsWith("sep="))
+                .filter(text -> text.indexOf(separator) > 0)
+                .count();
+        if (skipped > 0) {
+            warnings.add(skipped + " line(s) above the header in line " + headerLine
+                    + " look like records and are skipped. To import them, move the header to line 1");
+        }
+        if (repeatedHeaders > 0) {
+            warnings.add(repeatedHeaders + " line(s) repeat the header and are skipped, starting with line "
+                    + firstRepeatedHeader);
+        }
+        return warnings;
     }
 
     private Entry entry(List<String> cells) throws IOException {

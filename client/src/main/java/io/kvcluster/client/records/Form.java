@@ -3,6 +3,10 @@ package io.kvcluster.client.records;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -13,15 +17,23 @@ enum Form {
         @Override
         Entry entry(RecordMembers members, ReadOptions options) throws IOException {
             ByteString key = key(members);
+            Optional<Boolean> flag = base64Flag(members);
             ReadOptions.Values values = isBase64(members, "encoding")
+                    .or(() -> flag)
                     .map(base64 -> base64 ? ReadOptions.Values.BASE64 : ReadOptions.Values.TEXT)
                     .orElse(options.values());
             Optional<String> ttl = ttl(members);
+            Optional<Instant> expiresAt = expiresAt(members);
+            if (ttl.isPresent() && expiresAt.isPresent()) {
+                throw members.problem("it has both \"ttl\" and \"expiresAt\", but must have at most one of them");
+            }
             ByteString value = members.value(values);
+            List<Entry> siblings = members.has("outcome") ? List.of() : siblings(members, key);
             if (members.has("outcome")) {
                 members.drop(ANSWER);
             }
-            return new Entry(key, value, ttl.isEmpty() ? Duration.ZERO : lasting(members, ttl.get()));
+            return new Entry(
+                    key, value, ttl.isEmpty() ? Duration.ZERO : lasting(members, ttl.get()), expiresAt, siblings);
         }
     },
 
@@ -81,7 +93,7 @@ enum Form {
 
     /** Other members of an answer of {@code kv get -o json}: facts about that read. */
     private static final Set<String> ANSWER =
-            Set.of("outcome", "version", "context", "consistency", "node", "replicas");
+            Set.of("outcome", "version", "versionString", "context", "consistency", "node", "replicas");
 
     private static final Set<String> CONSUL_COUNTERS = Set.of("LockIndex", "CreateIndex", "ModifyIndex");
     private static final Set<String> ETCD_COUNTERS = Set.of("create_revision", "mod_revision", "version");
@@ -125,11 +137,49 @@ enum Form {
         }
         return switch (encoding.get()) {
             case "text" -> Optional.of(false);
-            case "base64" -> Optional.of(true);
+            case "base64", "base64url" -> Optional.of(true);
             default ->
                 throw members.problem(
                         "\"" + name + "\" is \"" + encoding.get() + "\", but must be \"text\" or \"base64\"");
         };
+    }
+
+    /** The member with which Cloudflare's bulk format marks an encoded value. */
+    private static Optional<Boolean> base64Flag(RecordMembers members) throws IOException {
+        RecordMembers.Member flag = members.take("base64");
+        if (flag != null && !flag.text().equals("true") && !flag.text().equals("false")) {
+            throw members.problem("\"base64\" is " + RecordMembers.shown(flag) + ", but must be true or false");
+        }
+        return Optional.ofNullable(flag).map(given -> given.text().equals("true"));
+    }
+
+    private static Optional<Instant> expiresAt(RecordMembers members) throws IOException {
+        Optional<String> text = members.optionalText("expiresAt");
+        String rule = "\"expiresAt\" is \"" + text.orElse("")
+                + "\", but must be a time such as 2030-01-31T12:00:00Z, at most ten years from now";
+        try {
+            Optional<Instant> time = text.map(Instant::parse);
+            if (time.filter(Instant.now().plus(LONGEST)::isBefore).isPresent()) {
+                throw members.problem(rule);
+            }
+            return time;
+        } catch (DateTimeParseException _) {
+            throw members.problem(rule);
+        }
+    }
+
+    private static List<Entry> siblings(RecordMembers members, ByteString key) throws IOException {
+        RecordMembers.Member given = members.take("siblings");
+        List<Entry> siblings = new ArrayList<>();
+        if (given != null) {
+            for (RecordMembers sibling : JsonObjects.nested(members, "siblings", given)) {
+                boolean base64 = isBase64(sibling, "encoding").orElse(false);
+                ByteString value = sibling.value(base64 ? ReadOptions.Values.BASE64 : ReadOptions.Values.TEXT);
+                siblings.add(new Entry(key, value, expiresAt(sibling), List.of()));
+                sibling.refuseRest(false);
+            }
+        }
+        return siblings;
     }
 
     private static Optional<String> ttl(RecordMembers members) throws IOException {

@@ -1,14 +1,17 @@
 package io.kvcluster.client.records;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonEOFException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,13 +19,13 @@ import java.util.Set;
  * The objects of a JSON text in their order: one a line or several, in arrays, or in the {@code kvs} of an answer of etcd.
  */
 final class JsonObjects implements Closeable {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> ENVELOPE = Set.of("header", "count", "more");
 
     private final InputText text;
     private final JsonParser parser;
     private long begin = 1;
+    private boolean partial;
 
     JsonObjects(InputText text) throws IOException {
         this.text = text;
@@ -61,30 +64,73 @@ final class JsonObjects implements Closeable {
             String name = parser.currentName();
             JsonToken value = parser.nextToken();
             if (name.equals("kvs") && value == JsonToken.START_ARRAY && members.hasOnly(ENVELOPE)) {
+                partial |= members.peek("more").equals("true");
                 members.drop(ENVELOPE);
                 members.put("header", new RecordMembers.Member(RecordMembers.Kind.OTHER, ""));
                 return members;
             }
-            members.put(name, member(value));
+            members.put(name, member(parser, value));
         }
         return members;
     }
 
-    private RecordMembers.Member member(JsonToken value) throws IOException {
+    private static RecordMembers.Member member(JsonParser parser, JsonToken value) throws IOException {
         return switch (value) {
             case VALUE_STRING -> new RecordMembers.Member(RecordMembers.Kind.TEXT, parser.getText());
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
                 new RecordMembers.Member(RecordMembers.Kind.NUMBER, parser.getText());
             case VALUE_NULL -> new RecordMembers.Member(RecordMembers.Kind.NULL, "null");
-            default ->
-                new RecordMembers.Member(
-                        RecordMembers.Kind.OTHER, JSON.readTree(parser).toString());
+            default -> new RecordMembers.Member(RecordMembers.Kind.OTHER, compact(parser));
         };
+    }
+
+    /** The value at the parser without white space. Numbers stay as they are written. */
+    private static String compact(JsonParser parser) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator generator = JSON.createGenerator(text)) {
+            int depth = 0;
+            do {
+                JsonToken token = parser.currentToken();
+                if (token.isNumeric()) {
+                    generator.writeNumber(parser.getText());
+                } else {
+                    generator.copyCurrentEvent(parser);
+                }
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            } while (depth > 0 && parser.nextToken() != null);
+        }
+        return text.toString();
+    }
+
+    /** The objects in a member of a record that must be an array of objects. */
+    static List<RecordMembers> nested(RecordMembers record, String name, RecordMembers.Member array)
+            throws IOException {
+        List<RecordMembers> objects = new ArrayList<>();
+        try (JsonParser parser = JSON.createParser(array.text())) {
+            boolean isArray = array.kind() == RecordMembers.Kind.OTHER && parser.nextToken() == JsonToken.START_ARRAY;
+            while (isArray && parser.nextToken() == JsonToken.START_OBJECT) {
+                RecordMembers members = new RecordMembers(record.line());
+                while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                    members.put(parser.currentName(), member(parser, parser.nextToken()));
+                }
+                objects.add(members);
+            }
+            if (parser.currentToken() != JsonToken.END_ARRAY) {
+                throw record.problem(
+                        "\"" + name + "\" is " + RecordMembers.shown(array) + ", but must be an array of objects");
+            }
+        }
+        return objects;
+    }
+
+    /** Whether an etcd response said that more keys follow. */
+    boolean isPartial() {
+        return partial;
     }
 
     private void endOfEnvelope() throws IOException {
         String name = parser.currentName();
-        parser.nextToken();
+        partial |= parser.nextToken() == JsonToken.VALUE_TRUE && name.equals("more");
         parser.skipChildren();
         if (!ENVELOPE.contains(name)) {
             throw new IOException("line " + begin + ": \"" + name + "\" beside \"kvs\" is nothing that etcd writes");

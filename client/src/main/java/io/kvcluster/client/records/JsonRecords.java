@@ -1,6 +1,10 @@
 package io.kvcluster.client.records;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +16,8 @@ final class JsonRecords implements RecordSource {
     private long line;
     private @Nullable String database;
     private boolean keysWithoutValues;
+    private boolean valuesLookEncoded;
+    private boolean hasValue;
 
     JsonRecords(InputText text, ReadOptions options) throws IOException {
         this.objects = new JsonObjects(text);
@@ -43,7 +49,42 @@ final class JsonRecords implements RecordSource {
         Entry entry = known.entry(members, options);
         members.refuseRest(true);
         keysWithoutValues = entry.value().isEmpty() && (first || keysWithoutValues);
+        valuesLookEncoded = (first || valuesLookEncoded) && isEncodedText(entry.value());
+        hasValue |= !entry.value().isEmpty();
         return Optional.of(entry);
+    }
+
+    private static boolean isEncodedText(ByteString value) {
+        if (value.size() % 4 != 0) {
+            return false;
+        }
+        try {
+            ByteString decoded = ByteString.copyFrom(Base64.getDecoder().decode(value.toByteArray()));
+            return decoded.isValidUtf8()
+                    && decoded.toStringUtf8()
+                            .chars()
+                            .allMatch(each -> !Character.isISOControl(each) || Character.isWhitespace(each));
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    @Override
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (objects.isPartial()) {
+            warnings.add(
+                    "the etcd export is incomplete: it has \"more\": true. Export again without --limit, or also import the remaining pages");
+        }
+        if (valuesLookEncoded
+                && hasValue
+                && form == Form.PLAIN
+                && options.format() == InputFormat.AUTO
+                && options.values() == ReadOptions.Values.TEXT) {
+            warnings.add(
+                    "every value looks like base64-encoded text, and is not decoded. To decode the values, use --format consul or --values base64");
+        }
+        return warnings;
     }
 
     /** The same key may be in several databases of one server. */

@@ -35,6 +35,10 @@ public final class Operations {
         BatchItem item = switch (op) {
             case "put" -> {
                 Entry entry = Form.PLAIN.entry(members, ReadOptions.DEFAULT);
+                if (entry.expiresAt().isPresent() || !entry.siblings().isEmpty()) {
+                    throw members.problem(
+                            "a batch supports neither \"expiresAt\" nor \"siblings\"; use \"ttl\", or kv import");
+                }
                 yield new BatchItem.Put(entry.key(), entry.value(), ByteString.EMPTY, entry.ttl());
             }
             case "get" -> new BatchItem.Get(Form.key(members));

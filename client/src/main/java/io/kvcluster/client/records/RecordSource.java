@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Optional;
 
 /** Records in the order of the input, read as they are asked for. One thread. */
@@ -16,6 +17,11 @@ public interface RecordSource extends Closeable {
 
     /** The detected format in words; known after the first record was read. */
     String form();
+
+    /** Signs that the input read so far is incomplete or was misunderstood, as sentences. */
+    default List<String> warnings() {
+        return List.of();
+    }
 
     /**
      * @param name of the file, for messages

@@ -47,7 +47,7 @@ final class KvCommand {
         return start(example, name);
     }
 
-    private static ProcessBuilder java(String program) {
+    static ProcessBuilder java(String program) {
         return new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",

@@ -1,0 +1,90 @@
+package io.kvcluster.client;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.kvcluster.proto.kv.Reason;
+import io.kvcluster.proto.kv.RelayRequest;
+import io.kvcluster.proto.kv.RelayResponse;
+import io.kvcluster.proto.kv.RelayServiceGrpc;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** One member of the ring. While there is no connection to it, another node relays the request, which must be idempotent. */
+final class MemberTarget implements Attempts.Target {
+    private final Nodes nodes;
+    private final String storeId;
+    private final Node initial;
+
+    /** @param initial the member's node when the request began; it is used if the member leaves the ring meanwhile */
+    MemberTarget(Nodes nodes, String storeId, Node initial) {
+        this.nodes = nodes;
+        this.storeId = storeId;
+        this.initial = initial;
+    }
+
+    /** A member's address can change between attempts. */
+    @Override
+    public Node choose(Set<Node> tried) {
+        return nodes.member(storeId).orElse(initial);
+    }
+
+    @Override
+    public boolean hasAlternatives() {
+        return false;
+    }
+
+    @Override
+    public <Q, R> void send(
+            Set<Node> tried,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            long timeoutNanos,
+            Consumer<UnaryCall.Answer<R>> then) {
+        Node member = choose(tried);
+        Node relay = member.isReady() ? member : nodes.chooseAny(Set.of());
+        if (relay.equals(member) || !relay.isReady()) {
+            member.send(method, request, timeoutNanos, then);
+            return;
+        }
+        RelayRequest relayed = RelayRequest.newBuilder()
+                .setStoreId(storeId)
+                .setMethod(method.getFullMethodName())
+                .setRequest(((MessageLite) request).toByteString())
+                .build();
+        relay.send(RelayServiceGrpc.getRelayMethod(), relayed, timeoutNanos, answer -> {
+            switch (answer) {
+                case UnaryCall.Answer.Got(RelayResponse response, Node _) ->
+                    then.accept(parsed(method, response, member));
+                // Earlier releases have no RelayService.
+                case UnaryCall.Answer.Missed(CallFailure failure, Node _)
+                when failure.reason().equals(ClientReason.PROTOCOL.name()) ->
+                    member.send(method, request, timeoutNanos, then);
+                case UnaryCall.Answer.Missed(CallFailure failure, Node _) ->
+                    then.accept(new UnaryCall.Answer.Missed<>(ofMember(failure, member, relay), member));
+            }
+        });
+    }
+
+    private static <R> UnaryCall.Answer<R> parsed(MethodDescriptor<?, R> method, RelayResponse response, Node member) {
+        try {
+            return new UnaryCall.Answer.Got<>(
+                    method.parseResponse(response.getResponse().newInput()), member);
+        } catch (StatusRuntimeException malformed) {
+            return new UnaryCall.Answer.Missed<>(
+                    CallFailure.of(ClientReason.PROTOCOL, "the relayed response of " + member + " is malformed"),
+                    member);
+        }
+    }
+
+    private static CallFailure ofMember(CallFailure failure, Node member, Node relay) {
+        return failure.reason().equals(Reason.PEER_LOST.name())
+                ? new CallFailure(
+                        ClientReason.NODE_UNREACHABLE.name(),
+                        "cannot reach " + member + ", nor through " + relay + ": " + failure.message(),
+                        true,
+                        true,
+                        true)
+                : failure;
+    }
+}

@@ -1,0 +1,35 @@
+package io.kvcluster.client;
+
+import io.kvcluster.proto.kv.GetResponse;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of {@link KvClient#read}: an outcome with the expiry of its values, by the cluster's clock. Nodes of earlier releases report no expiry.
+ *
+ * @param expiresAt of the value; empty if it never expires or was not found
+ * @param siblingsExpireAt one element for each of {@link GetOutcome.Found#siblings}, in the same order
+ */
+public record Reading(GetOutcome outcome, Optional<Instant> expiresAt, List<Optional<Instant>> siblingsExpireAt) {
+    public Reading {
+        siblingsExpireAt = List.copyOf(siblingsExpireAt);
+    }
+
+    static Reading of(GetOutcome withoutValue) {
+        return new Reading(withoutValue, Optional.empty(), List.of());
+    }
+
+    static Reading of(GetResponse response) {
+        return new Reading(
+                Messages.found(response),
+                instant(response.getExpiresAtMillis()),
+                response.getSiblingsList().stream()
+                        .map(sibling -> instant(sibling.getExpiresAtMillis()))
+                        .toList());
+    }
+
+    static Optional<Instant> instant(long millis) {
+        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+}

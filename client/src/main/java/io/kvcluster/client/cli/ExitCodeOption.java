@@ -1,0 +1,16 @@
+package io.kvcluster.client.cli;
+
+import picocli.CommandLine.Option;
+
+/** The option that distinguishes a definite negative result from a failure. */
+final class ExitCodeOption {
+    @Option(
+            names = "--detailed-exit-codes",
+            description = "Exit with 4 instead of 1 if the key has no value or a condition does not hold.")
+    private boolean detailed;
+
+    /** The exit code for a key without a value, or a condition that does not hold. */
+    int negative() {
+        return detailed ? ExitCode.NEGATIVE : ExitCode.FAILED;
+    }
+}

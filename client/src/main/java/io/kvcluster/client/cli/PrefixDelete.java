@@ -1,0 +1,100 @@
+package io.kvcluster.client.cli;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.kvcluster.client.KeyPage;
+import io.kvcluster.client.KvClient;
+import io.kvcluster.client.RequestOptions;
+import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.client.bulk.KeyText;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** One run of {@code kv delete --prefix}. It lists and deletes page by page, and stops after the first page with a failure. */
+final class PrefixDelete {
+    private static final int PAGE = 200;
+
+    private final KvClient client;
+    private final RequestOptions options;
+    private final Output output;
+    private final ByteString prefix;
+    private long deleted;
+    private long failed;
+    private long unknown;
+
+    PrefixDelete(KvClient client, RequestOptions options, Output output, ByteString prefix) {
+        this.client = client;
+        this.options = options;
+        this.output = output;
+        this.prefix = prefix;
+    }
+
+    /** Prints the keys that would be deleted. Returns the exit code. */
+    int preview() throws IOException {
+        ObjectNode json = Output.object().put("dryRun", true);
+        ArrayNode keys = json.putArray("keys");
+        long count = 0;
+        for (KeyPage page = page(ByteString.EMPTY); ; page = page(page.next())) {
+            count += page.keys().size();
+            for (ByteString key : page.keys()) {
+                if (output.isForPeople()) {
+                    output.out().println(KeyText.of(key));
+                } else {
+                    KeyText.write(keys.addObject(), key);
+                }
+            }
+            if (page.last()) {
+                break;
+            }
+        }
+        output.result(json.put("count", count), _ -> {});
+        output.hint(Units.count(count) + " keys would be deleted. Nothing was changed.");
+        return ExitCode.DONE;
+    }
+
+    /** Returns the exit code. */
+    int run() throws IOException {
+        Deletes deletes = new Deletes(client, options);
+        for (KeyPage page = page(ByteString.EMPTY); ; page = page(page.next())) {
+            List<CompletableFuture<WriteOutcome>> outcomes =
+                    page.keys().stream().map(deletes::delete).toList();
+            for (int i = 0; i < outcomes.size(); i++) {
+                count(page.keys().get(i), outcomes.get(i).join());
+            }
+            if (page.last() || failed + unknown > 0) {
+                break;
+            }
+        }
+        output.result(
+                Output.object().put("deleted", deleted).put("failed", failed).put("unknown", unknown),
+                out -> out.println(Units.count(deleted) + " keys deleted"));
+        if (failed + unknown == 0) {
+            return ExitCode.DONE;
+        }
+        output.complain("stopped after " + failed + " failed deletes and " + unknown
+                + " with an unknown outcome. Run the command again to continue");
+        return unknown > 0 ? ExitCode.UNKNOWN : ExitCode.FAILED;
+    }
+
+    private void count(ByteString key, WriteOutcome outcome) {
+        if (failed + unknown == 0) {
+            Outcomes.complain(output, "delete of", key, outcome);
+        }
+        switch (outcome) {
+            case WriteOutcome.Applied _ -> deleted++;
+            case WriteOutcome.NotApplied _ -> failed++;
+            case WriteOutcome.Unknown _ -> unknown++;
+        }
+    }
+
+    private KeyPage page(ByteString after) throws IOException {
+        return switch (client.keys(prefix, after, PAGE, options.timeout())) {
+            case KvClient.Answer.Got<KeyPage>(KeyPage page) -> page;
+            case KvClient.Answer.Failed<KeyPage>(String reason, String message) ->
+                throw new IOException("the keys could not be listed: " + message + " [" + reason + "]\n"
+                        + Units.count(deleted) + " keys were deleted");
+        };
+    }
+}

@@ -1,0 +1,206 @@
+package io.kvcluster.e2e.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kvcluster.client.cli.KvMain;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.testbed.Scenario;
+import io.kvcluster.e2e.testbed.Target;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands that scripts use, against running clusters. */
+@Scenario
+final class ScriptsE2E {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String BINARY_KEY =
+            Base64.getEncoder().encodeToString(new byte[] {'p', '/', (byte) 0xfb, (byte) 0xff});
+
+    private final Target target;
+
+    @TempDir
+    Path directory;
+
+    ScriptsE2E(Target target) {
+        this.target = target;
+    }
+
+    private record Result(int code, String out, String err) {
+        JsonNode json() throws IOException {
+            return JSON.readTree(out);
+        }
+    }
+
+    private static String servers(Cluster cluster) {
+        return cluster.nodes().stream()
+                .map(node -> node.address().grpc().toString())
+                .collect(Collectors.joining(","));
+    }
+
+    private static Result run(Cluster cluster, String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        String[] all = Stream.concat(Stream.of(arguments), Stream.of("--server", servers(cluster)))
+                .toArray(String[]::new);
+        return new Result(KvMain.run(new PrintWriter(out), new PrintWriter(err), all), out.toString(), err.toString());
+    }
+
+    private static Result succeed(Cluster cluster, String... arguments) {
+        Result result = run(cluster, arguments);
+        assertThat(result.code()).as("%s: %s", List.of(arguments), result).isZero();
+        return result;
+    }
+
+    @Test
+    void exportImportAndExportGiveIdenticalFiles() throws IOException {
+        Cluster cluster = new Cluster(target, "scripts");
+        cluster.apply(Spec.single(target).with("partitions", 8).with("conflictResolution", "Siblings"));
+        cluster.awaitSettled();
+        succeed(cluster, "put", "p/lock", "held", "--ttl", "1h");
+        succeed(cluster, "put", "p/cart", "first", "--ttl", "2h");
+        succeed(cluster, "put", "p/cart", "second");
+        succeed(cluster, "put", "p/a\nb", "line break");
+        succeed(cluster, "put", "--base64", BINARY_KEY, "AP8=");
+        succeed(cluster, "put", "b", "unrelated");
+        Path first = directory.resolve("first.jsonl");
+        succeed(cluster, "export", first.toString());
+        String exported = Files.readString(first);
+        assertThat(exported).contains("\"siblings\":[{\"value\":\"first\",\"expiresAt\":", "\"held\",\"expiresAt\":");
+
+        assertThat(run(cluster, "export", first.toString(), "--resume").code()).isEqualTo(1);
+        assertThat(first).hasContent(exported);
+
+        assertThat(run(cluster, "delete", "--prefix", "").code()).isEqualTo(2);
+        assertThat(succeed(cluster, "delete", "--prefix", "p/", "--dry-run", "-o", "json")
+                        .json()
+                        .path("keys"))
+                .hasSize(4);
+        assertThat(succeed(cluster, "delete", "--prefix", "p/").out()).contains("4 keys deleted");
+        assertThat(succeed(cluster, "keys").out().lines()).containsExactly("b");
+        succeed(cluster, "delete", "b");
+        assertThat(run(cluster, "get", "b").code()).isEqualTo(1);
+        assertThat(run(cluster, "get", "b", "--detailed-exit-codes").code()).isEqualTo(4);
+
+        succeed(cluster, "import", first.toString());
+        Path second = directory.resolve("second.jsonl");
+        succeed(cluster, "export", second.toString());
+        assertThat(second).hasContent(exported);
+        cluster.delete();
+    }
+
+    @Test
+    void readsReturnTheExpiryAndAnImportKeepsItOnARaftKey() throws IOException {
+        Cluster cluster = Cluster.shared(target);
+        succeed(cluster, "put", "scripts/expiring", "old", "-c", "strong");
+        String time =
+                Instant.now().plusSeconds(3_600).truncatedTo(ChronoUnit.MILLIS).toString();
+        Path file = Files.writeString(directory.resolve("expiring.jsonl"), """
+                {"key":"scripts/expiring","value":"new","expiresAt":"%s"}
+                {"key":"scripts/expired","value":"old","expiresAt":"2020-01-01T00:00:00Z"}
+                """.formatted(time));
+
+        assertThat(succeed(cluster, "import", file.toString()).err()).contains("1 records have expired");
+
+        assertThat(succeed(cluster, "get", "scripts/expiring", "-c", "quorum", "-o", "json")
+                        .json()
+                        .path("expiresAt")
+                        .asText())
+                .isEqualTo(time);
+        for (NodeClient node : cluster.nodes()) {
+            assertThat(node.get("scripts/expiring", "consistency=quorum")
+                            .json()
+                            .path("expiresAt")
+                            .asText())
+                    .isEqualTo(time);
+            assertThat(node.getBytes("scripts/expiring", "consistency=quorum")
+                            .headers()
+                            .firstValue("X-KV-Expires-At"))
+                    .contains(time);
+            assertThat(node.get("scripts/expired", "consistency=quorum").status())
+                    .isEqualTo(404);
+        }
+    }
+
+    @Test
+    void compareAndSetWorksWithVersionString() throws IOException {
+        Cluster cluster = Cluster.shared(target);
+        String version = succeed(cluster, "put", "scripts/seat", "ada", "-c", "strong", "-o", "json")
+                .json()
+                .path("versionString")
+                .textValue();
+
+        succeed(cluster, "put", "scripts/seat", "bob", "--if-version", version);
+
+        assertThat(run(cluster, "put", "scripts/seat", "eve", "--if-version", version, "--detailed-exit-codes")
+                        .code())
+                .isEqualTo(4);
+    }
+
+    @Test
+    void eachOperationIsCountedOnceAndAFailedConditionIsNoFailure() {
+        Cluster cluster = Cluster.shared(target);
+        double ok = strongPuts(cluster, "ok");
+        double refused = strongPuts(cluster, "not_applied");
+        double conditions = strongPuts(cluster, "condition_failed");
+
+        for (NodeClient node : cluster.nodes()) {
+            for (int i = 0; i < 10; i++) {
+                assertThat(node.put("scripts/counted-" + i, "value", "consistency=strong")
+                                .status())
+                        .isEqualTo(200);
+            }
+            assertThat(node.put("scripts/counted-0", "value", "if-version=1").status())
+                    .isEqualTo(412);
+        }
+
+        assertThat(strongPuts(cluster, "ok") - ok).isEqualTo(30);
+        assertThat(strongPuts(cluster, "condition_failed") - conditions).isEqualTo(3);
+        assertThat(strongPuts(cluster, "not_applied")).isEqualTo(refused);
+    }
+
+    private static double strongPuts(Cluster cluster, String outcome) {
+        String series =
+                "kvstore_operations_total{consistency_level=\"strong\",operation=\"put\",outcome=\"" + outcome + "\"} ";
+        return cluster.nodes().stream()
+                .flatMap(node -> node.ask("/metrics").text().lines())
+                .filter(line -> line.startsWith(series))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .sum();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"export -", "keys"})
+    void aFailedWriteToStandardOutputFailsTheCommand(String command) throws IOException, InterruptedException {
+        Cluster cluster = Cluster.shared(target);
+        succeed(cluster, "put", "scripts/listed", "value", "-c", "quorum");
+        ProcessBuilder kv = KvCommand.java(KvMain.class.getName());
+        kv.command().addAll(List.of(command.split(" ", -1)));
+        kv.command().addAll(List.of("--server", servers(cluster)));
+
+        Process process = kv.redirectOutput(new File("/dev/full")).start();
+
+        assertThat(process.getErrorStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("cannot write to standard output");
+        assertThat(process.waitFor()).isEqualTo(1);
+    }
+}
