@@ -35,32 +35,35 @@
   <properties>
     <!-- The one block of versions. Each was checked by building with it on JDK 25. -->
     <java.release>25</java.release>
-    <javaoperatorsdk.version>5.2.3</javaoperatorsdk.version>
-    <fabric8.version>7.5.2</fabric8.version>
-    <grpc.version>1.85.1</grpc.version>
+    <javaoperatorsdk.version>5.5.0</javaoperatorsdk.version>
+    <fabric8.version>7.9.0</fabric8.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- The newest generator that resolves; generated stubs are compatible forwards. -->
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <jackson.version>2.20.0</jackson.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.18</logback.version>
-    <gson.version>2.14.0</gson.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <jackson.version>2.23.0</jackson.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <gson.version>2.15.0</gson.version>
     <jsr305.version>3.0.2</jsr305.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <mapdb.version>3.1.0</mapdb.version>
-    <protobuf.version>4.33.2</protobuf.version>
-    <kotlin.version>2.2.0</kotlin.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Generated code needs a runtime of at least this version, also in programs that use the Java client. -->
+    <protoc.version>4.33.2</protoc.version>
+    <lz4.version>1.16.0</lz4.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <eclipse-collections.version>10.4.0</eclipse-collections.version>
     <helidon.version>4.5.0</helidon.version>
-    <prometheus.version>1.5.0</prometheus.version>
-    <opentelemetry.version>1.55.0</opentelemetry.version>
-    <opentelemetry-agent.version>2.33.1</opentelemetry-agent.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
     <picocli.version>4.7.7</picocli.version>
-    <caffeine.version>3.2.3</caffeine.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
-    <cel.version>0.11.0</cel.version>
+    <cel.version>0.15.0</cel.version>
     <json-schema-validator.version>2.0.0</json-schema-validator.version>
     <xchart.version>3.8.8</xchart.version>
     <junit.version>6.1.3</junit.version>
@@ -104,14 +107,19 @@
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-bom</artifactId><version>${javaoperatorsdk.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>${javaoperatorsdk.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.helidon</groupId><artifactId>helidon-bom</artifactId><version>${helidon.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-bom</artifactId><version>${prometheus.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-testing</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
-      <dependency><groupId>org.mapdb</groupId><artifactId>mapdb</artifactId><version>${mapdb.version}</version></dependency>
+      <dependency>
+        <groupId>org.mapdb</groupId><artifactId>mapdb</artifactId><version>${mapdb.version}</version>
+        <!-- Discontinued, with known vulnerabilities. lz4-java is its maintained successor. -->
+        <exclusions><exclusion><groupId>net.jpountz.lz4</groupId><artifactId>lz4</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
@@ -187,6 +195,19 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- copy-dependencies never removes a jar, so an updated library would be on the class path twice. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stale-libraries</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${project.build.directory}/lib</directory></fileset></filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.5.0</version>
         <executions>

@@ -14,13 +14,13 @@
     <dependency><groupId>io.kvcluster</groupId><artifactId>ring</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
     <dependency>
-      <groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework</artifactId>
-      <!-- One HTTP client on the class path: the JDK's, that JOSDK brings. -->
+      <groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId>
+      <!-- One HTTP client on the class path: the JDK's. -->
       <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId>
-      <!-- One HTTP client on the class path: the JDK's, that JOSDK brings. -->
+      <!-- One HTTP client on the class path: the JDK's. -->
       <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
@@ -29,6 +29,7 @@
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-server-mock</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>

@@ -19,7 +19,7 @@
       <plugin>
         <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protoc.version}</protocVersion>
           <binaryMavenPlugins>
             <binaryMavenPlugin><groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${protoc-gen-grpc.version}</version><options>@generated=omit</options></binaryMavenPlugin>
           </binaryMavenPlugins>

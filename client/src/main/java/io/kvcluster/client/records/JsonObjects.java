@@ -145,7 +145,7 @@ final class JsonObjects implements Closeable {
         if (e instanceof JsonEOFException) {
             return "line " + line + record + ": the file ends in the middle of a record. Was it cut off?";
         }
-        String from = at == null ? "" : text.wordAt(at.getCharOffset() - 1);
+        String from = at == null ? "" : text.wordAt(at.getCharOffset());
         return "line " + line + record + ": this is no JSON" + (from.isEmpty() ? "" : " from here on: " + from);
     }
 
