@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.kvcluster.proto.kv.BatchRequest;
 import io.kvcluster.proto.kv.Consistency;
 import io.kvcluster.proto.kv.DeleteRequest;
 import io.kvcluster.proto.kv.FindKeysRequest;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +65,44 @@ class FindKeysIT {
             assertThatThrownBy(() -> find(nodes, 0, "user/", 7))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("too few replicas");
+        }
+    }
+
+    @Test
+    void theNumberOfDeletedKeysSkippedPerRequestDoesNotDependOnTheLimit() throws Exception {
+        try (ThreeNodes nodes = new ThreeNodes(directory, "127.23.8")) {
+            nodes.startAll();
+            nodes.firstRing("LastWriterWins");
+            await().atMost(Duration.ofSeconds(60)).until(() -> put(nodes, "a", 0));
+            List<String> live =
+                    IntStream.range(1_500, 1_530).mapToObj("p/%04d"::formatted).toList();
+            live.forEach(key -> assertThat(put(nodes, key, 0)).isTrue());
+            for (int from = 0; from < 1_500; from += 100) {
+                BatchRequest.Builder deletes = BatchRequest.newBuilder().setConsistency(Consistency.QUORUM);
+                for (int i = from; i < from + 100; i++) {
+                    deletes.addOperationsBuilder()
+                            .getDeleteBuilder()
+                            .setKey(ByteString.copyFromUtf8("p/%04d".formatted(i)));
+                }
+                assertThat(nodes.kv(0).batch(deletes.build()).getResultsList())
+                        .noneMatch(result -> result.hasFailure());
+            }
+
+            for (int limit : List.of(1, 10, 1_000)) {
+                FindKeysRequest.Builder request = FindKeysRequest.newBuilder()
+                        .setPrefix(ByteString.copyFromUtf8("p/"))
+                        .setLimit(limit);
+                FindKeysResponse first = nodes.kv(0).findKeys(request.build());
+                assertThat(first.getKeysList())
+                        .as("the work per request is bounded")
+                        .isEmpty();
+                assertThat(first.getNext().toStringUtf8()).as("limit %d", limit).isGreaterThanOrEqualTo("p/0999");
+                FindKeysResponse second =
+                        nodes.kv(0).findKeys(request.setAfter(first.getNext()).build());
+                assertThat(second.getKeysList().stream().map(ByteString::toStringUtf8))
+                        .containsExactlyElementsOf(live.subList(0, Math.min(limit, live.size())));
+                assertThat(find(nodes, 1, "p/", limit)).isEqualTo(live);
+            }
         }
     }
 

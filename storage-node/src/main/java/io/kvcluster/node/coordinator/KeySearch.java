@@ -105,7 +105,8 @@ final class KeySearch implements KeyFinder {
                     .setAfter(question.after()
                             .map(key -> UnsafeByteOperations.unsafeWrap(key.bytes()))
                             .orElse(ByteString.EMPTY))
-                    .setLimit(question.limit())
+                    // Replicas count deleted keys against this limit, so a small page must not reduce it.
+                    .setLimit(Limits.KEYS_PER_PAGE)
                     .build();
             Set<Member> readers = new LinkedHashSet<>();
             quorums.forEach(quorum -> readers.addAll(quorum.members()));
