@@ -91,6 +91,13 @@ final class MapDbIndex implements Index {
         }
     }
 
+    private static void guardedRun(Runnable access) {
+        guarded(() -> {
+            access.run();
+            return true;
+        });
+    }
+
     private static @Nullable IndexEntry entry(byte @Nullable [] value) {
         return value == null ? null : IndexEntry.decode(value);
     }
@@ -119,23 +126,23 @@ final class MapDbIndex implements Index {
 
     @Override
     public Load load(int partition) {
-        DB.TreeMapSink<byte[], byte[]> sink = maker(partition).createFromSink();
+        DB.TreeMapSink<byte[], byte[]> sink = guarded(() -> maker(partition).createFromSink());
         return new Load() {
             @Override
             public void put(Key key, IndexEntry entry) {
-                sink.put(key.bytes(), entry.encode());
+                guardedRun(() -> sink.put(key.bytes(), entry.encode()));
             }
 
             @Override
             public void finish() {
-                partitions.put(partition, sink.create());
+                partitions.put(partition, guarded(sink::create));
             }
         };
     }
 
     @Override
     public void growAhead(Executor background) {
-        long wanted = store.getTotalSize() + aheadBytes;
+        long wanted = guarded(store::getTotalSize) + aheadBytes;
         if (volume.length() < wanted && growing.compareAndSet(false, true)) {
             background.execute(() -> {
                 try {
@@ -152,8 +159,15 @@ final class MapDbIndex implements Index {
 
     @Override
     public void close() {
-        db.commit();
-        db.close();
+        try {
+            guardedRun(() -> {
+                db.commit();
+                db.close();
+            });
+        } catch (RuntimeException broken) {
+            volume.close();
+            throw broken;
+        }
     }
 
     @Override
@@ -180,14 +194,16 @@ final class MapDbIndex implements Index {
 
         @Override
         public Index create(String file) {
-            return new CachedIndex(new MapDbIndex(disk.path(file).toString(), false, aheadBytes), onHeap);
+            return new CachedIndex(
+                    guarded(() -> new MapDbIndex(disk.path(file).toString(), false, aheadBytes)), onHeap);
         }
 
         @Override
         public Index open(String file, Set<Integer> partitions) {
-            MapDbIndex index = new MapDbIndex(disk.path(file).toString(), true, aheadBytes);
+            MapDbIndex index = guarded(() -> new MapDbIndex(disk.path(file).toString(), true, aheadBytes));
             for (int partition : partitions) {
-                index.partitions.put(partition, index.maker(partition).open());
+                index.partitions.put(
+                        partition, guarded(() -> index.maker(partition).open()));
             }
             return new CachedIndex(index, onHeap);
         }

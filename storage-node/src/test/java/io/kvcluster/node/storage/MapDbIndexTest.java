@@ -1,22 +1,28 @@
 package io.kvcluster.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.log.Location;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The index in files: kept through an orderly end, and rebuilt from the log whatever happened to it. */
 class MapDbIndexTest {
@@ -185,5 +191,31 @@ class MapDbIndexTest {
         index.growAhead(background::add);
         assertThat(background).as("enough is there").hasSize(1);
         index.close();
+    }
+
+    /** A page beyond the end of the file faults in the same way as a page that a full disk cannot provide. */
+    private void truncateWhileMapped(String file) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory.resolve(file), StandardOpenOption.WRITE)) {
+            channel.truncate(0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put", "finish", "close"})
+    void aFaultOfTheMappedFileIsAnExceptionThatCallersRecoverFrom(String step) throws Exception {
+        Index index = IndexFactory.mapDb(new FileDisk(directory), 32L << 20).create("a.db");
+        IndexEntry entry = new IndexEntry(1, new Location(1, 8, 40), new byte[10]);
+        Index.Load load = index.load(0);
+        load.put(Key.of("a"), entry);
+        truncateWhileMapped("a.db");
+
+        assertThatThrownBy(() -> {
+                    switch (step) {
+                        case "put" -> IntStream.range(1_000, 9_000).forEach(i -> load.put(Key.of("b" + i), entry));
+                        case "finish" -> load.finish();
+                        default -> index.close();
+                    }
+                })
+                .isInstanceOf(RuntimeException.class);
     }
 }
