@@ -38,12 +38,26 @@ public final class NodeMain {
             System.exit(EXIT_FAILED);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error bug) {
-            LOG.error(
-                    "event=start-failed reason=\"{}\"",
-                    bug,
-                    bug); // other threads would keep the process, unready for ever
-            System.exit(EXIT_FAILED);
+        } catch (Throwable bug) { // includes checked exceptions from Kotlin code, such as MapDB or a resolver
+            abortStart(Thread.currentThread(), bug);
+        }
+    }
+
+    /** Other threads would keep the process alive and unready. Halts even if logging fails, as it can without free memory. */
+    private static void abortStart(Thread thread, Throwable bug) {
+        try {
+            LOG.error("event=start-failed failedThread=\"{}\" reason=\"{}\"", thread.getName(), bug, bug);
+        } finally {
+            Runtime.getRuntime().halt(EXIT_FAILED);
+        }
+    }
+
+    /** The main thread may wait forever for a library's thread that died during startup. */
+    private static void uncaughtDuringStart(Thread thread, Throwable thrown) {
+        if (thrown instanceof Error) {
+            abortStart(thread, thrown);
+        } else {
+            LOG.error("event=thread-failed failedThread=\"{}\"", thread.getName(), thrown);
         }
     }
 
@@ -59,7 +73,10 @@ public final class NodeMain {
     }
 
     private static void run(NodeConfig config) throws StoreException, IOException, InterruptedException {
+        Thread.UncaughtExceptionHandler original = Thread.getDefaultUncaughtExceptionHandler();
+        Thread.setDefaultUncaughtExceptionHandler(NodeMain::uncaughtDuringStart);
         Node node = Node.start(config);
+        Thread.setDefaultUncaughtExceptionHandler(original);
         CountDownLatch stopped = new CountDownLatch(1);
         // SIGTERM: the JVM waits for this hook, so the store is marked clean before the process ends
         Runtime.getRuntime()

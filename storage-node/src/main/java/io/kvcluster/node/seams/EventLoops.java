@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 public final class EventLoops implements AutoCloseable {
     private final EventLoopGroup group;
     private final Consumer<Throwable> onBug;
+    private volatile boolean closed;
 
     /**
      * @param name of the threads, with their number
@@ -38,6 +39,14 @@ public final class EventLoops implements AutoCloseable {
         this.onBug = onBug;
         IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), io);
+        for (EventExecutor executor : group) {
+            // Netty only logs an Error that ends a loop's thread, and rejects the loop's tasks from then on.
+            executor.terminationFuture().addListener(ended -> {
+                if (!closed) {
+                    onBug.accept(new IllegalStateException("an event loop terminated unexpectedly", ended.cause()));
+                }
+            });
+        }
     }
 
     /** Bytes that all connections of the process together may use of it. */
@@ -84,6 +93,7 @@ public final class EventLoops implements AutoCloseable {
     /** Ends the threads and what is left of their connections; returns when they are done, or after a second. */
     @Override
     public void close() {
+        closed = true;
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
     }
 }

@@ -107,8 +107,11 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     @Override
     public void halt(int exitCode, String why) {
-        log.error("Ending at once with exit code {}: {}", exitCode, why);
-        Runtime.getRuntime().halt(exitCode);
+        try {
+            log.error("Ending at once with exit code {}: {}", exitCode, why);
+        } finally {
+            Runtime.getRuntime().halt(exitCode);
+        }
     }
 
     @Override
@@ -123,8 +126,13 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     private Consumer<Throwable> endOn(String name) {
         return bug -> {
-            log.error("A task of {} threw", name, bug);
-            halt(EXIT_BUG, "a task of " + name + " threw " + bug);
+            try {
+                log.error("A task of {} threw", name, bug);
+                halt(EXIT_BUG, "a task of " + name + " threw " + bug);
+            } finally {
+                // Reached only if logging failed, for example without free memory.
+                Runtime.getRuntime().halt(EXIT_BUG);
+            }
         };
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -63,5 +64,18 @@ class NetworkLoopTest {
         });
         assertThat(done.await(SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(ran).containsExactly("kept");
+    }
+
+    @Test
+    void aLoopThatTerminatesWithoutBeingClosedIsReportedAsABug() {
+        CompletableFuture<Throwable> reported = new CompletableFuture<>();
+        try (EventLoops failing = new EventLoops("failing-loop-test", 1, reported::complete)) {
+            var _ = failing.current().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+
+            assertThat(reported)
+                    .succeedsWithin(SECONDS, TimeUnit.SECONDS)
+                    .asString()
+                    .contains("terminated unexpectedly");
+        }
     }
 }
