@@ -2,7 +2,6 @@ package io.kvcluster.node.rpc.grpc;
 
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.rpc.Admission;
 import io.kvcluster.node.rpc.Deadlines;
@@ -85,8 +84,7 @@ public final class ClientServer {
                 .addService(gate.guard(new GrpcCluster(backend.info(), backend.cluster()).bindService()))
                 .addService(gate.guard(new GrpcRepair(repairs).bindService()))
                 .addService(gate.guard(relay.bindService()))
-                .addService(health)
-                .addService(ProtoReflectionServiceV1.newInstance())
+                .addServices(health.withReflection())
                 .maxInboundMessageSize(RpcLimits.TRANSPORT_MESSAGE_BYTES)
                 .maxInboundMetadataSize(RpcLimits.METADATA_BYTES)
                 .maxConcurrentCallsPerConnection(RpcLimits.GRPC_CALLS_PER_CONNECTION)

@@ -1,5 +1,7 @@
 package io.kvcluster.node.rpc.grpc;
 
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -9,12 +11,15 @@ import io.grpc.stub.StreamObserver;
 import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.proto.kv.ClusterServiceGrpc;
 import io.kvcluster.proto.kv.KvServiceGrpc;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** grpc.health.v1: the whole server ("") and KvService serve when the node does; ClusterService always. A check asks the node anew. */
 final class GrpcHealth extends HealthGrpc.HealthImplBase {
     private final HealthView health;
     private final HealthStatusManager statuses = new HealthStatusManager();
     private final HealthGrpc.AsyncService service = (HealthGrpc.AsyncService) statuses.getHealthService();
+    private final OpenStreams streams = new OpenStreams();
 
     GrpcHealth(HealthView health) {
         this.health = health;
@@ -29,9 +34,17 @@ final class GrpcHealth extends HealthGrpc.HealthImplBase {
         statuses.setStatus(KvServiceGrpc.SERVICE_NAME, status);
     }
 
-    /** Ends the watches with NOT_SERVING. */
+    /** This service and reflection. {@link #close} ends the streams of both. */
+    List<ServerServiceDefinition> withReflection() {
+        return Stream.concat(Stream.of(bindService()), GrpcReflection.services().stream())
+                .map(definition -> ServerInterceptors.intercept(definition, streams))
+                .toList();
+    }
+
+    /** Reports NOT_SERVING to the watchers, then ends their streams. */
     void close() {
         statuses.enterTerminalState();
+        streams.close();
     }
 
     @Override
