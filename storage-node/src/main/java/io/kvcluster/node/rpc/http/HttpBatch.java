@@ -36,8 +36,8 @@ final class HttpBatch {
 
     HttpAnswer post(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(PARAMETERS);
+        HttpCondition.refuseOfBatch(call);
         RequestContext context = HttpParameters.context(call, query);
-        HttpCondition.refuseOfBatch(context);
         call.refusePart();
         byte[] body = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
         ArrayNode given = operations(HttpJson.object(call.mediaType().text(body), MEMBERS));

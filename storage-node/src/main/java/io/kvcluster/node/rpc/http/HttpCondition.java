@@ -2,12 +2,14 @@ package io.kvcluster.node.rpc.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContext.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The condition of a write: its parameter, or a conditional header (RFC 9110, 13.1) with the version that an answer showed as ETag. */
@@ -21,13 +23,22 @@ final class HttpCondition {
 
     static final String ETAG = "ETag";
 
+    /** No write gets this version, so a condition on it fails and reports the current version. */
+    private static final long UNUSED_VERSION = -1;
+
+    private static final int MAX_ATTEMPTS = 16;
+
     private HttpCondition() {}
+
+    static boolean isList(String header) {
+        return header.equals(IF_MATCH) || header.equals(IF_NONE_MATCH);
+    }
 
     static String tag(long version) {
         return '"' + Long.toUnsignedString(version) + '"';
     }
 
-    /** Null for none. Reads ignore such headers. */
+    /** The condition of the first attempt of a {@link #write}; null for none. Reads ignore conditional headers. */
     static @Nullable Condition of(HttpCall call, Optional<String> parameter) {
         if (call.method().equals("GET") || call.method().equals("HEAD")) {
             return null;
@@ -73,50 +84,93 @@ final class HttpCondition {
         return version(at + "." + MEMBER, given.asText());
     }
 
-    /** A header or parameter would be the condition of each operation, which nobody means. */
-    static void refuseOfBatch(RequestContext context) {
-        if (context.condition() != null) {
-            throw HttpParameters.refusal(
-                    Reason.INVALID_IF_VERSION, IF_MATCH, "", "absent: each operation of a batch has its own " + MEMBER);
+    /** A header would apply to every operation of the batch, which is never what the caller wants. */
+    static void refuseOfBatch(HttpCall call) {
+        for (String name : List.of(IF_MATCH, IF_NONE_MATCH)) {
+            call.header(name).ifPresent(value -> {
+                throw HttpParameters.refusal(
+                        Reason.INVALID_IF_VERSION,
+                        name,
+                        value,
+                        "absent: each operation of a batch has its own " + MEMBER);
+            });
         }
     }
 
-    private static Condition match(String tag) {
-        if (tag.equals("*")) {
+    /**
+     * Runs a write under the request's condition. The store compares with one version at a time. If it reports another version that
+     * the header also accepts, the write is repeated with that one. Each attempt is atomic, and at most one is applied.
+     */
+    static Outcome write(HttpCall call, RequestContext first, Function<RequestContext, Outcome> attempt) {
+        RequestContext context = first;
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
+            Outcome outcome = attempt.apply(context);
+            if (!(outcome instanceof Outcome.NotApplied refused) || refused.reason() != Reason.VERSION_MISMATCH) {
+                return outcome;
+            }
+            if (!accepts(call, refused.version())) {
+                return explained(call, refused);
+            }
+            context = first.under(new Condition.IfVersion(refused.version()));
+        }
+        return new Outcome.NotApplied(
+                Reason.OVERLOADED,
+                true,
+                "the key changed " + MAX_ATTEMPTS
+                        + " times while its condition was evaluated; nothing was applied, try again");
+    }
+
+    private static boolean accepts(HttpCall call, long version) {
+        return tags(call, IF_MATCH)
+                        .filter(tags -> tags.strongVersions().contains(version))
+                        .isPresent()
+                || tags(call, IF_NONE_MATCH)
+                        .filter(tags -> version == 0 || !tags.matchesWeakly(version))
+                        .isPresent();
+    }
+
+    private static Outcome explained(HttpCall call, Outcome.NotApplied mismatch) {
+        if (tags(call, IF_MATCH).filter(EntityTags::hasWeakTag).isEmpty()) {
+            return mismatch;
+        }
+        return new Outcome.NotApplied(
+                mismatch.reason(),
+                false,
+                "a weak ETag (W/\"...\") never matches in " + IF_MATCH
+                        + ", so nothing was applied. A proxy that compresses"
+                        + " responses makes ETags weak: send the version that you read as the parameter "
+                        + HttpParameters.IF_VERSION + " instead",
+                mismatch.version(),
+                null);
+    }
+
+    /** Empty if the header is absent or {@code *}. */
+    private static Optional<EntityTags> tags(HttpCall call, String header) {
+        return call.header(header)
+                .map(String::strip)
+                .filter(text -> !text.equals("*"))
+                .map(text -> EntityTags.parse(header, text));
+    }
+
+    private static Condition match(String text) {
+        if (text.equals("*")) {
             return new Condition.IfExists();
         }
-        if (tag.startsWith("W/")) {
-            throw HttpParameters.refusal(
-                    Reason.INVALID_IF_VERSION,
-                    IF_MATCH,
-                    tag,
-                    "a strong ETag. A proxy that compresses responses makes ETags weak: remove the W/, or use the parameter "
-                            + HttpParameters.IF_VERSION);
-        }
-        boolean quoted = tag.length() > 2 && tag.startsWith("\"") && tag.endsWith("\"");
-        if (!quoted) {
-            throw HttpParameters.refusal(
-                    Reason.INVALID_IF_VERSION, IF_MATCH, tag, "* or one ETag of this key, as \"123\" with its quotes");
-        }
-        return version(IF_MATCH, tag.substring(1, tag.length() - 1));
+        List<Long> versions = EntityTags.parse(IF_MATCH, text).strongVersions();
+        return new Condition.IfVersion(versions.isEmpty() ? UNUSED_VERSION : versions.getFirst());
     }
 
-    private static Condition noneMatch(String tag) {
-        if (!tag.equals("*")) {
-            throw HttpParameters.refusal(
-                    Reason.INVALID_IF_VERSION, IF_NONE_MATCH, tag, "*, for a key that has no value yet");
+    /** A key without a value satisfies every If-None-Match. */
+    private static Condition noneMatch(String text) {
+        if (!text.equals("*")) {
+            EntityTags _ = EntityTags.parse(IF_NONE_MATCH, text);
         }
         return new Condition.IfVersion(0);
     }
 
     private static Condition version(String field, String text) {
-        try {
-            if (text.startsWith("+")) {
-                throw new NumberFormatException();
-            }
-            return new Condition.IfVersion(Long.parseUnsignedLong(text));
-        } catch (NumberFormatException e) {
-            throw HttpParameters.refusal(Reason.INVALID_IF_VERSION, field, text, "a whole number from 0 to 2^64-1");
-        }
+        return new Condition.IfVersion(EntityTags.version(text)
+                .orElseThrow(() -> HttpParameters.refusal(
+                        Reason.INVALID_IF_VERSION, field, text, "a whole number from 0 to 2^64-1")));
     }
 }

@@ -1,5 +1,6 @@
 package io.kvcluster.node.rpc.http;
 
+import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
@@ -15,6 +16,7 @@ import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RefusedException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +73,15 @@ final class HttpGate implements Handler {
         }
     }
 
+    /** A condition may be spread over several header lines, which form one list (RFC 9110, 5.3). */
+    private static Optional<String> header(ServerRequest request, String name) {
+        HeaderName header = HeaderNames.create(name);
+        if (HttpCondition.isList(name) && request.headers().contains(header)) {
+            return Optional.of(String.join(", ", request.headers().get(header).allValues()));
+        }
+        return request.headers().first(header);
+    }
+
     private HttpAnswer admitted(ServerRequest request, HttpBody body, ResponseMemory.Response memory) {
         String path = request.path().rawPath();
         if (HttpRoutes.isAboutTheNode(path)) {
@@ -107,7 +118,7 @@ final class HttpGate implements Handler {
                     method,
                     path,
                     query,
-                    name -> request.headers().first(HeaderNames.create(name)),
+                    name -> header(request, name),
                     body,
                     memory,
                     clock.nanos()));

@@ -60,7 +60,10 @@ final class HttpKv {
         HttpContent content = HttpContent.of(call);
         return written(
                 key,
-                operations.run(new Command.Put(key, content.value(), content.context(), ttl, context), call.memory()));
+                operations.write(
+                        call,
+                        context,
+                        attempt -> new Command.Put(key, content.value(), content.context(), ttl, attempt)));
     }
 
     HttpAnswer delete(HttpCall call) {
@@ -69,7 +72,7 @@ final class HttpKv {
         Key key = key(call, query);
         RequestContext context = HttpParameters.context(call, query);
         byte[] token = HttpParameters.contextToken(HttpCall.CONTEXT, call.header(HttpCall.CONTEXT));
-        return written(key, operations.run(new Command.Delete(key, token, context), call.memory()));
+        return written(key, operations.write(call, context, attempt -> new Command.Delete(key, token, attempt)));
     }
 
     /** All that follows the prefix, slashes too. */

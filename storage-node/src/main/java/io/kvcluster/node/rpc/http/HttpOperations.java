@@ -6,6 +6,7 @@ import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.rpc.BatchRun;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ResponseMemory;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Waits for outcomes on the request's own virtual thread. */
@@ -66,6 +68,11 @@ final class HttpOperations {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
         handler.handle(command, outcome -> done.complete(held(outcome, memory)));
         return await(done, command.request().deadlineNanos(), late());
+    }
+
+    /** Runs a write under the conditional headers of the request. */
+    Outcome write(HttpCall call, RequestContext context, Function<RequestContext, Command> command) {
+        return HttpCondition.write(call, context, attempt -> run(command.apply(attempt), call.memory()));
     }
 
     /** @param memory for the values that are read */

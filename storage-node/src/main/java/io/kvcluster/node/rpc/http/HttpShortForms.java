@@ -39,7 +39,11 @@ final class HttpShortForms {
         } catch (RefusedException wrong) {
             return failed(Problem.of(wrong.refusal()));
         }
-        return switch (operations.run(put, call.memory())) {
+        Outcome outcome = operations.write(
+                call,
+                put.request(),
+                attempt -> new Command.Put(put.key(), put.value(), put.contextToken(), 0, attempt));
+        return switch (outcome) {
             case Outcome.Applied applied -> written(put.key(), applied);
             case Outcome.NotApplied refused -> failed(Problem.of(refused));
             case Outcome.Unknown unknown -> failed(Problem.of(unknown, true));

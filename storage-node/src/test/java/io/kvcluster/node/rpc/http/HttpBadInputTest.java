@@ -154,11 +154,11 @@ class HttpBadInputTest {
         bad(
                 table,
                 "no base64url",
-                "GET /kv/a+b?keyEncoding=base64url",
+                "GET /kv/a+b_?keyEncoding=base64url",
                 400,
                 Reason.INVALID_KEY_ENCODING,
                 "key",
-                "'a+b'",
+                "'a+b_'",
                 "base64url");
         bad(table, "empty as base64url", "GET /kv/?keyEncoding=base64url", 400, Reason.KEY_EMPTY, "key", "1..4096");
         bad(
@@ -979,10 +979,13 @@ class HttpBadInputTest {
         String body = "{\"value\":\"a\"}";
         for (String condition : List.of(
                 "If-Match: 17",
-                "If-Match: W/\"17\"",
-                "If-Match: \"17\", \"18\"",
-                "If-Match: \"one\"",
-                "If-None-Match: \"17\"",
+                "If-Match: W/17",
+                "If-Match: \"17\" \"18\"",
+                "If-Match: \"17\", 18",
+                "If-Match: \"17\", *",
+                "If-Match: \"17",
+                "If-Match: ,",
+                "If-None-Match: 17",
                 "If-Match: *\r\nIf-None-Match: *")) {
             String name = condition.split(":")[0];
             bad(

@@ -382,12 +382,4 @@ class HttpKvTest {
         assertThat(headers.firstValue("Cache-Control")).contains("no-store");
         assertThat(headers.firstValue("Vary")).contains("Accept");
     }
-
-    @Test
-    void aWeakEtagIsExplained() throws Exception {
-        var refused = send(to("/kv/key1").header("If-Match", "W/\"17\"").DELETE());
-
-        assertThat(refused.statusCode()).isEqualTo(400);
-        assertThat(json(refused).get("detail").textValue()).contains("proxy", "if-version");
-    }
 }
