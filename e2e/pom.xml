@@ -17,6 +17,8 @@
     <!-- "-DskipTests -De2e.skip=false": only these. -->
     <skipTests>false</skipTests>
     <e2e.skip>${skipTests}</e2e.skip>
+    <!-- TracingAgentE2E attaches the agent of the images. -->
+    <tracing.agent.skip>false</tracing.agent.skip>
     <!-- Clients, checkers, API server and operator of the scenarios: for some minutes, on the processors of the nodes under test. -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
   </properties>
@@ -41,6 +43,7 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>

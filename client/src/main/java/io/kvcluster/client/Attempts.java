@@ -36,6 +36,9 @@ final class Attempts<Q, R, O> {
     private final Kind kind;
     private final long begin;
     private final long deadline;
+    /** Read on the caller's thread, because retries run on others. */
+    private final String traceparent = CallerTrace.traceparent();
+
     private final CompletableFuture<O> outcome = new CompletableFuture<>();
     private Set<Node> tried = Set.of();
     private @Nullable CallFailure earlier;
@@ -57,8 +60,9 @@ final class Attempts<Q, R, O> {
                 MethodDescriptor<Q, R> method,
                 Q request,
                 long timeoutNanos,
+                String traceparent,
                 Consumer<UnaryCall.Answer<R>> then) {
-            choose(tried).send(method, request, timeoutNanos, then);
+            choose(tried).send(method, request, timeoutNanos, traceparent, then);
         }
 
         /** Whether another attempt can go to another node. */
@@ -105,7 +109,7 @@ final class Attempts<Q, R, O> {
         long left = Math.max(1, deadline - engine.nanoTime());
         long given = kind == Kind.READ && target.hasAlternatives() && left / 2 > SHORTEST_READ_NANOS ? left / 2 : left;
         Q message = request.apply(engine.nodes().topology().epoch());
-        target.send(tried, method, message, given, this::answered);
+        target.send(tried, method, message, given, traceparent, this::answered);
     }
 
     private void answered(UnaryCall.Answer<R> answer) {

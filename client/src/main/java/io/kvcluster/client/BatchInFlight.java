@@ -35,6 +35,7 @@ final class BatchInFlight {
     private final List<BatchItem> items;
     private final RequestOptions options;
     private final long deadline;
+    private final String traceparent = CallerTrace.traceparent();
     private final AtomicReferenceArray<@Nullable BatchOutcome> outcomes;
     private final CompletableFuture<List<BatchOutcome>> result = new CompletableFuture<>();
     private final Set<Node> tried = new HashSet<>(); // between rounds only
@@ -190,7 +191,7 @@ final class BatchInFlight {
                     .setRingEpoch(engine.nodes().topology().epoch());
             indexes.forEach(index -> request.addOperations(Messages.item(items.get(index))));
             long left = Math.max(1, deadline - engine.nanoTime());
-            node.send(KvServiceGrpc.getBatchMethod(), request.build(), left, answer -> {
+            node.send(KvServiceGrpc.getBatchMethod(), request.build(), left, traceparent, answer -> {
                 switch (answer) {
                     case UnaryCall.Answer.Got(BatchResponse response, Node at) -> then.accept(read(response, at));
                     case UnaryCall.Answer.Missed(CallFailure failure, Node at) ->

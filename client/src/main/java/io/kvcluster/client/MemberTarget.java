@@ -40,11 +40,12 @@ final class MemberTarget implements Attempts.Target {
             MethodDescriptor<Q, R> method,
             Q request,
             long timeoutNanos,
+            String traceparent,
             Consumer<UnaryCall.Answer<R>> then) {
         Node member = choose(tried);
         Node relay = member.isReady() ? member : nodes.chooseAny(Set.of());
         if (relay.equals(member) || !relay.isReady()) {
-            member.send(method, request, timeoutNanos, then);
+            member.send(method, request, timeoutNanos, traceparent, then);
             return;
         }
         RelayRequest relayed = RelayRequest.newBuilder()
@@ -52,14 +53,14 @@ final class MemberTarget implements Attempts.Target {
                 .setMethod(method.getFullMethodName())
                 .setRequest(((MessageLite) request).toByteString())
                 .build();
-        relay.send(RelayServiceGrpc.getRelayMethod(), relayed, timeoutNanos, answer -> {
+        relay.send(RelayServiceGrpc.getRelayMethod(), relayed, timeoutNanos, traceparent, answer -> {
             switch (answer) {
                 case UnaryCall.Answer.Got(RelayResponse response, Node _) ->
                     then.accept(parsed(method, response, member));
                 // Earlier releases have no RelayService.
                 case UnaryCall.Answer.Missed(CallFailure failure, Node _)
                 when failure.reason().equals(ClientReason.PROTOCOL.name()) ->
-                    member.send(method, request, timeoutNanos, then);
+                    member.send(method, request, timeoutNanos, traceparent, then);
                 case UnaryCall.Answer.Missed(CallFailure failure, Node _) ->
                     then.accept(new UnaryCall.Answer.Missed<>(ofMember(failure, member, relay), member));
             }

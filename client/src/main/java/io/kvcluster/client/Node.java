@@ -63,10 +63,20 @@ final class Node {
      * @param then called exactly once, on a network thread or on the caller's
      */
     <Q, R> void send(MethodDescriptor<Q, R> method, Q request, long timeoutNanos, Consumer<UnaryCall.Answer<R>> then) {
+        send(method, request, timeoutNanos, "", then);
+    }
+
+    /** @param traceparent the caller's span; empty for none */
+    <Q, R> void send(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            long timeoutNanos,
+            String traceparent,
+            Consumer<UnaryCall.Answer<R>> then) {
         Lane lane = lane();
         Session session = lane.session(this);
-        if (session == null || !session.offer(request, timeoutNanos, then)) {
-            UnaryCall.send(this, lane.channel(), method, request, timeoutNanos, then);
+        if (session == null || !session.offer(request, timeoutNanos, traceparent, then)) {
+            UnaryCall.send(this, lane.channel(), method, request, timeoutNanos, traceparent, then);
         }
     }
 

@@ -91,7 +91,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
      * @param then called exactly once, on the network thread, when this returns true
      * @return false when it is not for a session, or this one takes none now: then nothing was done
      */
-    <R> boolean offer(Object request, long timeoutNanos, Consumer<UnaryCall.Answer<R>> then) {
+    <R> boolean offer(Object request, long timeoutNanos, String traceparent, Consumer<UnaryCall.Answer<R>> then) {
         if (!isOpen()
                 || !(request instanceof MessageLite message)
                 || message.getSerializedSize() > MOST_REQUEST_BYTES) {
@@ -115,6 +115,9 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
             default -> {
                 return false;
             }
+        }
+        if (!traceparent.isEmpty()) {
+            wrapped.setTraceparent(traceparent);
         }
         node.asked();
         queue.add(new PendingRequest(wrapped, expected, nanoTime.getAsLong() + timeoutNanos, untyped(then)));

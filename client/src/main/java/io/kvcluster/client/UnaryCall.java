@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One attempt at one node: at most one request leaves, gRPC's own retries are off. */
 final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
+    private static final Metadata.Key<String> TRACEPARENT =
+            Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The result of an attempt. */
     sealed interface Answer<R> {
@@ -40,14 +42,19 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
             MethodDescriptor<Q, R> method,
             Q request,
             long timeoutNanos,
+            String traceparent,
             Consumer<Answer<R>> then) {
         UnaryCall<Q, R> listener = new UnaryCall<>(node, then);
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
                 .withStreamTracerFactory(listener.new TransportWatch());
         ClientCall<Q, R> call = channel.newCall(method, options);
+        Metadata headers = new Metadata();
+        if (!traceparent.isEmpty()) {
+            headers.put(TRACEPARENT, traceparent);
+        }
         node.asked();
-        call.start(listener, new Metadata());
+        call.start(listener, headers);
         call.request(2);
         call.sendMessage(request);
         call.halfClose();

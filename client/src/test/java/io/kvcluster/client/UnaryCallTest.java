@@ -67,6 +67,7 @@ class UnaryCallTest {
                 KvServiceGrpc.getPutMethod(),
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build(),
                 PATIENCE.toNanos(),
+                "",
                 answer::complete);
         return answer;
     }

@@ -98,15 +98,16 @@ final class Node {
         MetricsView page = accept -> page(metrics.render(accept));
         ClientAccess access = new ClientAccess();
         RpcLimits rpcLimits = RpcLimits.of(heap, EventLoops.directMemoryBytes());
+        Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
         http = HttpServer.start(
                 at(config.httpPort(), config.leaderHttpPort()),
-                new RpcBackend(info, access, access, access, access, health, page),
+                new RpcBackend(info, access, access, access, access, health, page, tracing.requests()),
                 environment.clock(),
                 rpcLimits,
                 new HttpOrigins(config.allowedOrigins()));
 
         // 2. the store with its recovery, the ring of the last life, peers, replicas
-        OperationCounts operations = new OperationCounts(metrics, new Tracing(GlobalOpenTelemetry.get(), info.name()));
+        OperationCounts operations = new OperationCounts(metrics, tracing);
         EventLoops eventLoops = environment.network(config.loops());
         transport = new GrpcTransport(
                 new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()), eventLoops);
@@ -146,7 +147,8 @@ final class Node {
         clients = ClientServer.start(
                 at(config.clientPort(), config.leaderGrpcPort()),
                 eventLoops,
-                new RpcBackend(info, core.handler(), core.keys(), core.finder(), access, health, page),
+                new RpcBackend(
+                        info, core.handler(), core.keys(), core.finder(), access, health, page, tracing.requests()),
                 repairs,
                 environment.clock(),
                 rpcLimits);

@@ -70,7 +70,9 @@ public final class Console implements AutoCloseable {
         HttpServer server = HttpServer.create(new InetSocketAddress(access.address(), access.port()), BACKLOG);
         Console console = new Console(server, access, routes(access, probes, views, registry));
         server.setExecutor(console.requests);
-        server.createContext("/", console::serve);
+        // The OpenTelemetry agent adds filters that trace every probe and export the query of /mapping, which contains
+        // a key.
+        server.createContext("/", console::serve).getFilters().clear();
         server.start();
         return console;
     }

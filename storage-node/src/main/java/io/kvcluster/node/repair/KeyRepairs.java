@@ -215,7 +215,7 @@ final class KeyRepairs {
                     unreadable++;
                     ended();
                 } else if (why == Refusal.CANNOT_SAY) {
-                    KeyRepairs.this.refused("a record cannot be read: " + give.key());
+                    KeyRepairs.this.refused("a record cannot be read");
                 } else {
                     KeyRepairs.this.refused("the own store " + why.reason());
                 }
@@ -300,7 +300,7 @@ final class KeyRepairs {
             }));
         } catch (UnreadableException bad) {
             queries.unreadable(peer, bad);
-            refused("its record of " + take.key() + " cannot be read: " + bad.getMessage());
+            refused("one of its records cannot be read: " + bad.getMessage());
         }
     }
 

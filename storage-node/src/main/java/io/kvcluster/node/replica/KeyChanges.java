@@ -143,7 +143,7 @@ final class KeyChanges {
             }
             case Decision.NeedsValues _ -> {
                 if (found == null) {
-                    throw new IllegalStateException("values asked for that are already there: " + key);
+                    throw new IllegalStateException("values asked for that are already there");
                 }
                 load(key, found, change, write);
             }

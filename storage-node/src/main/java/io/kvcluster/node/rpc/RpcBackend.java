@@ -3,6 +3,7 @@ package io.kvcluster.node.rpc;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
+import io.kvcluster.node.command.RequestTracing;
 
 /** The rest of the node, as the clients' interfaces need it. */
 public record RpcBackend(
@@ -12,9 +13,22 @@ public record RpcBackend(
         KeyFinder finder,
         ClusterView cluster,
         HealthView health,
-        MetricsView metrics) {
+        MetricsView metrics,
+        RequestTracing tracing) {
     public RpcBackend {
         handler = new GuardedHandler(handler);
+    }
+
+    /** Without tracing. */
+    public RpcBackend(
+            NodeInfo info,
+            CommandHandler handler,
+            KeyLister keys,
+            KeyFinder finder,
+            ClusterView cluster,
+            HealthView health,
+            MetricsView metrics) {
+        this(info, handler, keys, finder, cluster, health, metrics, RequestTracing.OFF);
     }
 
     /** The backend of the ports behind the leader Service. */
@@ -26,6 +40,7 @@ public record RpcBackend(
                 finder,
                 cluster,
                 health,
-                metrics);
+                metrics,
+                tracing);
     }
 }

@@ -1,5 +1,6 @@
 package io.kvcluster.node.telemetry;
 
+import io.kvcluster.node.command.RequestTracing;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
@@ -27,6 +28,7 @@ public final class Tracing {
     private final Tracer tracer;
     private final String node;
     private final boolean on;
+    private final RequestTracing requests;
 
     public Tracing(OpenTelemetry telemetry, String node) {
         this.tracer = telemetry.getTracer("io.kvcluster.node");
@@ -37,6 +39,11 @@ public final class Tracing {
                 .startSpan()
                 .getSpanContext()
                 .isValid();
+        this.requests = on ? new RequestSpans(telemetry, tracer) : RequestTracing.OFF;
+    }
+
+    public RequestTracing requests() {
+        return requests;
     }
 
     public boolean on() {

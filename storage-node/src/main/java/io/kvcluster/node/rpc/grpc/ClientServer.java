@@ -70,7 +70,8 @@ public final class ClientServer {
     private void listen(InetSocketAddress address, RpcBackend backend, RepairAccess repairs) throws IOException {
         CommandHandler handler = backend.handler();
         Deadlines deadlines = new Deadlines(clock);
-        GrpcSessions sessions = new GrpcSessions(admission, connections, handler, deadlines, eventLoops);
+        GrpcSessions sessions =
+                new GrpcSessions(admission, connections, handler, deadlines, eventLoops, backend.tracing());
         GrpcGate gate = new GrpcGate(admission, connections);
         Server server = NettyServerBuilder.forAddress(address)
                 .channelFactory(() -> connections.listening(eventLoops.serverChannel()))
@@ -85,6 +86,7 @@ public final class ClientServer {
                 .addService(gate.guard(new GrpcRepair(repairs).bindService()))
                 .addService(gate.guard(relay.bindService()))
                 .addServices(health.withReflection())
+                .addStreamTracerFactory(new UnsampledHealthChecks())
                 .maxInboundMessageSize(RpcLimits.TRANSPORT_MESSAGE_BYTES)
                 .maxInboundMetadataSize(RpcLimits.METADATA_BYTES)
                 .maxConcurrentCallsPerConnection(RpcLimits.GRPC_CALLS_PER_CONNECTION)

@@ -8,6 +8,7 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.RequestTracing;
 import io.kvcluster.node.rpc.Admission;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ResponseMemory;
@@ -48,6 +49,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     private final ResponseMemory.Client memory;
     private final CommandHandler handler;
     private final Deadlines deadlines;
+    private final RequestTracing tracing;
     private final Consumer<ClientSession> onEnd;
 
     private final ConcurrentLinkedQueue<SessionAnswer> waiting = new ConcurrentLinkedQueue<>();
@@ -72,6 +74,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
             ResponseMemory.Client memory,
             CommandHandler handler,
             Deadlines deadlines,
+            RequestTracing tracing,
             Consumer<ClientSession> onEnd) {
         this.call = call;
         this.eventLoop = eventLoop;
@@ -79,6 +82,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         this.memory = memory;
         this.handler = handler;
         this.deadlines = deadlines;
+        this.tracing = tracing;
         this.onEnd = onEnd;
     }
 
@@ -106,7 +110,11 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         reading = false;
         open.addAndGet(message.getRequestsCount());
         for (SessionRequest request : message.getRequestsList()) {
-            start(request);
+            if (tracing.on()) {
+                tracing.continueTrace(request.getTraceparent(), () -> start(request));
+            } else {
+                start(request);
+            }
         }
         readOn();
     }

@@ -8,6 +8,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.kvcluster.node.command.CommandHandler;
+import io.kvcluster.node.command.RequestTracing;
 import io.kvcluster.node.rpc.Admission;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.Problem;
@@ -28,6 +29,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
     private final CommandHandler handler;
     private final Deadlines deadlines;
     private final EventLoops eventLoops;
+    private final RequestTracing tracing;
     private final ConcurrentLinkedQueue<ClientSession> sessions = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
 
@@ -36,12 +38,14 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
             GrpcConnections connections,
             CommandHandler handler,
             Deadlines deadlines,
-            EventLoops eventLoops) {
+            EventLoops eventLoops,
+            RequestTracing tracing) {
         this.admission = admission;
         this.connections = connections;
         this.handler = handler;
         this.deadlines = deadlines;
         this.eventLoops = eventLoops;
+        this.tracing = tracing;
     }
 
     /** The guarded service, with this in the place of its method Session: requests are admitted one by one, not with the call. */
@@ -82,6 +86,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
                 connections.client(call.getAttributes()),
                 handler,
                 deadlines,
+                tracing,
                 this::ended);
         sessions.add(session);
         session.begin();

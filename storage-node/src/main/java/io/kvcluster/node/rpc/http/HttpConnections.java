@@ -31,9 +31,11 @@ final class HttpConnections implements ServerConnectionSelector {
             Pattern.compile("(\\[[0-9A-Fa-f:.%]+]|[A-Za-z0-9._~!$&'()*+,;=%-]+)(:[0-9]{0,5})?");
 
     private final ServerConnectionSelector http1;
+    private final Router router;
 
     @SuppressWarnings("removal") // of the check of Host, which is made below
-    HttpConnections() {
+    HttpConnections(GateRouting routing) {
+        router = routing.router();
         Http1Config config = Http1Config.builder()
                 .maxPrologueLength(RpcLimits.REQUEST_LINE_BYTES)
                 .maxHeadersSize(RpcLimits.HEADER_BYTES)
@@ -65,7 +67,7 @@ final class HttpConnections implements ServerConnectionSelector {
 
     @Override
     public ServerConnection connection(ConnectionContext context) {
-        return http1.connection(new Connection(context, new HttpReader(context.dataReader())));
+        return http1.connection(new Connection(context, new HttpReader(context.dataReader()), router));
     }
 
     /** As HTTP/1.0 has it: no Host is needed, no 100 is understood, and the answer ends with the connection. */
@@ -89,8 +91,9 @@ final class HttpConnections implements ServerConnectionSelector {
         }
     }
 
-    /** Helidon's own, with another reader. */
-    private record Connection(ConnectionContext helidon, HttpReader dataReader) implements ConnectionContext {
+    /** Helidon's own, with another reader and router. */
+    private record Connection(ConnectionContext helidon, HttpReader dataReader, Router router)
+            implements ConnectionContext {
         @Override
         public ListenerContext listenerContext() {
             return helidon.listenerContext();
@@ -104,11 +107,6 @@ final class HttpConnections implements ServerConnectionSelector {
         @Override
         public DataWriter dataWriter() {
             return helidon.dataWriter();
-        }
-
-        @Override
-        public Router router() {
-            return helidon.router();
         }
 
         @Override

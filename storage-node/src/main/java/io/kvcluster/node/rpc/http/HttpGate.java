@@ -5,10 +5,10 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.helidon.webserver.CloseConnectionException;
-import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.RequestTracing;
 import io.kvcluster.node.rpc.Admission;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.ResponseMemory;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * answer. A connection whose request was not read to its end is closed after the answer; before that a bounded rest is read and
  * thrown away, for closing over unread bytes resets the connection and takes the answer with it.
  */
-final class HttpGate implements Handler {
+final class HttpGate {
     private static final Logger log = LoggerFactory.getLogger(HttpGate.class);
 
     private final HttpRoutes routes;
@@ -35,6 +35,7 @@ final class HttpGate implements Handler {
     private final ResponseMemory responses;
     private final Clock clock;
     private final Duration bodyTimeout;
+    private final RequestTracing tracing;
 
     HttpGate(
             HttpRoutes routes,
@@ -42,24 +43,28 @@ final class HttpGate implements Handler {
             Admission admission,
             ResponseMemory responses,
             Clock clock,
-            Duration bodyTimeout) {
+            Duration bodyTimeout,
+            RequestTracing tracing) {
         this.routes = routes;
         this.origins = origins;
         this.admission = admission;
         this.responses = responses;
         this.clock = clock;
         this.bodyTimeout = bodyTimeout;
+        this.tracing = tracing;
     }
 
-    @Override
-    public void handle(ServerRequest request, ServerResponse response) {
+    void handle(ServerRequest request, ServerResponse response) {
         HttpBody body = body(request);
         ResponseMemory.Client client = responses.client(Thread.currentThread()::interrupt);
         ResponseMemory.Response memory = client.response();
         HttpAnswer answer;
-        try {
-            answer = admitted(request, body, memory);
-            send(request, response, bounded(request, body.finished() ? answer : answer.closing(), memory));
+        String path = request.prologue().uriPath().rawPath();
+        try (RequestTracing.HttpSpan span = span(request, path)) {
+            answer = admitted(request, path, body, memory);
+            HttpAnswer sent = bounded(request, body.finished() ? answer : answer.closing(), memory);
+            span.status(sent.status());
+            send(request, response, sent);
         } finally {
             memory.end();
             client.leave();
@@ -73,6 +78,15 @@ final class HttpGate implements Handler {
         }
     }
 
+    /** Probes and scrapes are not traced. */
+    private RequestTracing.HttpSpan span(ServerRequest request, String path) {
+        if (!tracing.on() || HttpRoutes.isAboutTheNode(path)) {
+            return RequestTracing.HttpSpan.NONE;
+        }
+        return tracing.beginHttp(
+                request.prologue().method().text(), routes.template(path), name -> header(request, name));
+    }
+
     /** A condition may be spread over several header lines, which form one list (RFC 9110, 5.3). */
     private static Optional<String> header(ServerRequest request, String name) {
         HeaderName header = HeaderNames.create(name);
@@ -82,8 +96,7 @@ final class HttpGate implements Handler {
         return request.headers().first(header);
     }
 
-    private HttpAnswer admitted(ServerRequest request, HttpBody body, ResponseMemory.Response memory) {
-        String path = request.path().rawPath();
+    private HttpAnswer admitted(ServerRequest request, String path, HttpBody body, ResponseMemory.Response memory) {
         if (HttpRoutes.isAboutTheNode(path)) {
             return answer(request, path, body, memory);
         }
@@ -114,14 +127,8 @@ final class HttpGate implements Handler {
                     .ifPresent(origin -> origins.judge(
                             origin, request.headers().first(HeaderNames.HOST).orElse("")));
             HttpQuery query = new HttpQuery(request.query().rawValue());
-            return routes.answer(new HttpCall(
-                    method,
-                    path,
-                    query,
-                    name -> header(request, name),
-                    body,
-                    memory,
-                    clock.nanos()));
+            return routes.answer(
+                    new HttpCall(method, path, query, name -> header(request, name), body, memory, clock.nanos()));
         } catch (RefusedException wrong) {
             return HttpProblems.answer(Problem.of(wrong.refusal()));
         } catch (RuntimeException bug) {

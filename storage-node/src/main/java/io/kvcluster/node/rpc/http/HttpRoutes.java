@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The endpoints, each with what answers it: a new one is a row here, its class, and its part of openapi.json. HEAD is served wherever GET is. */
 final class HttpRoutes {
@@ -95,6 +96,15 @@ final class HttpRoutes {
                 .findFirst()
                 .map(route -> route.endpoint().answer(call))
                 .orElseGet(() -> wrongMethod(call, here));
+    }
+
+    /** The template of the route that serves the path, such as {@code /kv/{key}}; null if there is none. */
+    @Nullable String template(String rawPath) {
+        return routes.stream()
+                .filter(route -> route.serves(rawPath))
+                .map(Route::path)
+                .findFirst()
+                .orElse(null);
     }
 
     /** True for what probes and scrapers ask: served also when this node takes no more requests of clients. */

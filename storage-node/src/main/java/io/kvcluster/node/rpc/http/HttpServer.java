@@ -43,8 +43,8 @@ public final class HttpServer {
         ResponseMemory responses = new ResponseMemory(limits.httpAnswerBytes(), clock);
         HttpOperations operations =
                 new HttpOperations(backend.handler(), new Deadlines(clock), limits.httpAnswerBytes());
-        Function<HttpRoutes, HttpGate> gate =
-                routes -> new HttpGate(routes, origins, admission, responses, clock, limits.bodyTimeout());
+        Function<HttpRoutes, HttpGate> gate = routes ->
+                new HttpGate(routes, origins, admission, responses, clock, limits.bodyTimeout(), backend.tracing());
         List<WebServer> servers = new ArrayList<>();
         servers.add(listen(addresses.main(), gate.apply(new HttpRoutes(backend, operations))));
         if (addresses.leader().isPresent()) {
@@ -71,9 +71,8 @@ public final class HttpServer {
                         .tcpNoDelay(true)
                         .build())
                 .protocolsDiscoverServices(false)
-                .addConnectionSelector(new HttpConnections())
+                .addConnectionSelector(new HttpConnections(new GateRouting(gate)))
                 .directHandlers(HttpTransportProblems.handlers())
-                .routing(routing -> routing.any(gate))
                 .build();
         try {
             server.start();
