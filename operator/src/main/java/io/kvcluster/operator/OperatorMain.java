@@ -29,7 +29,7 @@ public final class OperatorMain {
                     .addKeyValue("nodeImage", config.nodeImage())
                     .addKeyValue("httpPort", operator.httpPort())
                     .log("the operator runs");
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) { // otherwise threads that have started keep the process alive
             log.error("the operator could not start", e);
             System.exit(1);
         }
