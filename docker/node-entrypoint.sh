@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts the storage node with memory flags that follow from the container's limit.
+# Starts the storage node with memory flags that follow from the container's memory limit. Without a limit it assumes 1 GiB; requests have no effect.
 #   heap = 40 % of the limit, 96 MiB .. 4 GiB     direct = 15 %, at least 64 MiB, in two arenas of the network's buffers
 #   metaspace 128 MiB at most (256 with the tracing agent)     compiled code 96 MiB at most
 # The rest is for threads and the page cache of the mapped index and the log.
@@ -34,10 +34,14 @@ if [ -z "$agent" ] && [ -f /app/start.cache ]; then cache="-XX:AOTCache=/app/sta
 portable="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
 # The JVM refuses to start with two collectors.
 collector=-XX:+UseSerialGC
-case "${JAVA_OPTS:-}" in *-XX:+Use*GC | *-XX:+Use*GC\ *) collector="" ;; esac
+case "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+    *+UseG1GC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*) collector="" ;;
+esac
+# The AOT cache is valid for one class path order, and the JVM would expand a wildcard in the order of the file system.
+classpath=/app/storage-node.jar:$(printf '%s\n' /app/lib/*.jar | LC_ALL=C sort | paste -sd:)
 echo "event=start memoryLimitMiB=$mib heapMiB=$heap directMiB=$direct metaspaceMiB=$metaspace codeMiB=96 tracing=${agent:+on}"
 # shellcheck disable=SC2086
 exec java "-Xms${heap}m" "-Xmx${heap}m" "-XX:MaxDirectMemorySize=${direct}m" $collector -XX:+ExitOnOutOfMemoryError \
     "-XX:MaxMetaspaceSize=${metaspace}m" -XX:ReservedCodeCacheSize=96m \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-    $memory $network $compiler -Djava.io.tmpdir=/tmp $portable $agent $cache ${JAVA_OPTS:-} -cp "$(cat /app/classpath)" io.kvcluster.node.NodeMain "$@"
+    $memory $network $compiler -Djava.io.tmpdir=/tmp $portable $agent $cache ${JAVA_OPTS:-} -cp "$classpath" io.kvcluster.node.NodeMain "$@"

@@ -9,8 +9,12 @@ if [ -z "$agent" ] && [ -f /app/start.cache ]; then cache="-XX:AOTCache=/app/sta
 portable="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
 # The JVM refuses to start with two collectors.
 collector=-XX:+UseSerialGC
-case "${JAVA_OPTS:-}" in *-XX:+Use*GC | *-XX:+Use*GC\ *) collector="" ;; esac
+case "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+    *+UseG1GC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*) collector="" ;;
+esac
+# The AOT cache is valid for one class path order, and the JVM would expand a wildcard in the order of the file system.
+classpath=/app/operator.jar:$(printf '%s\n' /app/lib/*.jar | LC_ALL=C sort | paste -sd:)
 # shellcheck disable=SC2086
 exec java -XX:MaxRAMPercentage=50 $collector -XX:+ExitOnOutOfMemoryError --enable-native-access=ALL-UNNAMED \
     --sun-misc-unsafe-memory-access=allow -Djava.io.tmpdir=/tmp $portable $agent $cache ${JAVA_OPTS:-} \
-    -cp "$(cat /app/classpath)" io.kvcluster.operator.OperatorMain "$@"
+    -cp "$classpath" io.kvcluster.operator.OperatorMain "$@"
