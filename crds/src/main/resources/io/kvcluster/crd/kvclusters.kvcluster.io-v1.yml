@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "5"
+    kvcluster.io/revision: "6"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -20,39 +20,30 @@ spec:
   - additionalPrinterColumns:
     - jsonPath: .status.ready
       name: READY
-      priority: 0
       type: string
     - jsonPath: .spec.replicationFactor
       name: RF
-      priority: 0
       type: integer
     - jsonPath: .status.quorums
       name: R/W
-      priority: 0
       type: string
     - jsonPath: .spec.mode
       name: MODE
-      priority: 0
       type: string
     - jsonPath: .status.leader
       name: LEADER
-      priority: 0
       type: string
     - jsonPath: .status.ring.epoch
       name: EPOCH
-      priority: 0
       type: integer
     - jsonPath: .status.conditions[?(@.type=="Available")].status
       name: AVAILABLE
-      priority: 0
       type: string
     - jsonPath: .status.conditions[?(@.type=="Degraded")].status
       name: DEGRADED
-      priority: 0
       type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
-      priority: 0
       type: date
     - jsonPath: .status.ring.underReplicatedPartitions
       name: UNDER-REPLICATED
@@ -604,8 +595,13 @@ spec:
                       type: string
                     type:
                       type: string
+                  required:
+                  - type
                   type: object
                 type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
               leader:
                 description: 'With mode SingleLeader: the pod that takes all writes;
                   absent while there is none, and without that mode.'

@@ -62,6 +62,16 @@ final class GeneratedCrd {
                 ((CustomResourceDefinition) resource).getSpec().getVersions().getFirst();
         JSONSchemaProps root = version.getSchema().getOpenAPIV3Schema();
         version.getAdditionalPrinterColumns().sort(Comparator.comparing(GeneratedCrd::position));
+        // The API server does not store a priority of 0, so server-side apply would always see it as a change and
+        // report a conflict.
+        version.getAdditionalPrinterColumns().stream()
+                .filter(column -> Integer.valueOf(0).equals(column.getPriority()))
+                .forEach(column -> column.setPriority(null));
+        JSONSchemaProps conditions =
+                root.getProperties().get("status").getProperties().get("conditions");
+        conditions.setXKubernetesListType("map");
+        conditions.setXKubernetesListMapKeys(List.of("type"));
+        conditions.getItems().getSchema().setRequired(List.of("type"));
         root.setDescription(
                 "A replicated key-value store: storage pods, the ring that spreads keys over them, and their volumes.");
         root.setRequired(List.of("spec"));

@@ -36,7 +36,11 @@ public final class Definition {
 
     private static final Logger LOG = LoggerFactory.getLogger(Definition.class);
     private static final String REVISION = "kvcluster.io/revision";
+    /** Helm 4 prints this name when its CRD conflicts with the installed one, so the name includes the remedy. */
+    private static final String MANAGER = "kvcluster-operator_run-helm-with--skip-crds";
+
     private static final int FORBIDDEN = 403;
+    private static final int CONFLICT = 409;
     /** How long the schema of an older CRD is used before it is read again. */
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
@@ -44,6 +48,7 @@ public final class Definition {
     private final InstantSource clock;
     private final CustomResourceDefinition own = own();
     private volatile ServedSchema served;
+    private volatile String lastFailure = "";
 
     /**
      * The schema of the API server when it was last read.
@@ -62,16 +67,10 @@ public final class Definition {
     /** Installs or replaces the CRD where rights allow, and reads the schema that is in force then. */
     public void bring() {
         try {
-            CustomResourceDefinition found = read();
-            if (found == null) {
-                client.resource(own).fieldManager("kvcluster-operator").serverSideApply();
-                LOG.info("event=crd-installed revision={}", revision(own));
-            } else if (isOlder(found)) {
-                LOG.info("event=crd-updated revision={} was={}", revision(own), revision(found));
-                replace(found);
-            }
+            write(read());
         } catch (KubernetesClientException e) {
-            LOG.debug("event=crd-not-updated why=\"{}\"", e.getMessage());
+            // Expected with crd.upgrade=false. If the CRD lacks fields, that is logged below.
+            LOG.debug("event=crd-not-read why=\"{}\"", e.getMessage());
         }
         List<String> before = served.lacking();
         refresh();
@@ -80,14 +79,58 @@ public final class Definition {
         }
     }
 
+    private void write(@Nullable CustomResourceDefinition found) {
+        try {
+            if (found == null) {
+                client.resource(own).fieldManager(MANAGER).serverSideApply();
+                LOG.info("event=crd-installed revision={}", revision(own));
+            } else if (isOlder(found)) {
+                long was = revision(found);
+                CustomResourceDefinition updated = replace(found);
+                LOG.info("event=crd-updated revision={} was={}", revision(own), was);
+                takeOwnership(updated);
+            } else if (revision(found) == revision(own) && !isManaged(found)) {
+                takeOwnership(found);
+            }
+        } catch (KubernetesClientException e) {
+            String why = String.valueOf(e.getMessage());
+            if (!why.equals(lastFailure)) { // the write is retried for as long as the CRD lacks fields
+                LOG.warn("event=crd-not-updated revision={} why=\"{}\" remedy=\"{}\"", revision(own), why, REMEDY);
+            }
+            lastFailure = why;
+        }
+    }
+
+    /**
+     * Becomes a field manager of the CRD without changing it. Helm 4 applies the chart's CRD at every install, and would silently
+     * downgrade a CRD that only Helm manages.
+     */
+    private void takeOwnership(CustomResourceDefinition found) {
+        CustomResourceDefinition same = own();
+        same.getMetadata().setResourceVersion(found.getMetadata().getResourceVersion());
+        try {
+            client.resource(same).fieldManager(MANAGER).serverSideApply();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != CONFLICT) {
+                throw e;
+            }
+            // Another replica wrote first, or an administrator has edited the CRD.
+            LOG.info("event=crd-not-owned why=\"{}\"", e.getMessage());
+        }
+    }
+
+    private static boolean isManaged(CustomResourceDefinition found) {
+        return found.getMetadata().getManagedFields().stream().anyMatch(entry -> MANAGER.equals(entry.getManager()));
+    }
+
     /** Replaces the CRD by PUT. Server-side apply would keep validation rules that somebody else had installed. */
-    private void replace(CustomResourceDefinition found) {
+    private CustomResourceDefinition replace(CustomResourceDefinition found) {
         Map<String, String> annotations = new HashMap<>(
                 Objects.requireNonNullElse(found.getMetadata().getAnnotations(), Map.<String, String>of()));
         annotations.put(REVISION, Long.toString(revision(own)));
         found.getMetadata().setAnnotations(annotations);
         found.setSpec(own.getSpec());
-        client.resource(found).update();
+        return client.resource(found).update();
     }
 
     private boolean isOlder(CustomResourceDefinition found) {
