@@ -35,6 +35,8 @@ final class Planner {
         quarantine.ifPresent(waits::add);
         PodProblems.plan(world, waits);
         ObjectPlan.plan(world, podDefaults, quarantine.isEmpty(), steps, waits);
+        Claims.unprotected(world)
+                .forEach(claim -> steps.add(new Step.ProtectClaim(claim.claim(), claim.annotations())));
         if (world.spec().stopped()) {
             waits.add(stopped());
             growing(world, steps, waits);

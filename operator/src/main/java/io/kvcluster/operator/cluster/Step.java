@@ -10,6 +10,7 @@ import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.List;
+import java.util.Map;
 
 /** A step of a plan. It can be repeated: after a pass that died half-way it is simply planned anew. */
 sealed interface Step {
@@ -44,6 +45,7 @@ sealed interface Step {
                 || this instanceof RefuseRecovery
                 || this instanceof PushRing
                 || this instanceof LabelClaim
+                || this instanceof ProtectClaim
                 || this instanceof UnmarkDrained);
     }
 
@@ -325,6 +327,18 @@ sealed interface Step {
         @Override
         public String describe() {
             return "labels PersistentVolumeClaim/" + claim + " with the cluster id";
+        }
+    }
+
+    record ProtectClaim(String claim, Map<String, String> annotations) implements Step {
+        @Override
+        public boolean isPatient() {
+            return true;
+        }
+
+        @Override
+        public String describe() {
+            return "annotates PersistentVolumeClaim/" + claim + " so that Argo CD does not prune it";
         }
     }
 

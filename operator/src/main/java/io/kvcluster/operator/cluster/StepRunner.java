@@ -146,6 +146,10 @@ final class StepRunner {
                 label(key, claim, Labels.CLUSTER_ID, clusterId);
                 yield List.of();
             }
+            case Step.ProtectClaim(String claim, Map<String, String> annotations) -> {
+                patchClaim(key, claim, Map.of("metadata", Map.of("annotations", annotations)));
+                yield List.of();
+            }
             case Step.MarkDrained(String claim, String uid, String storeId) -> {
                 patchClaim(key, claim, metadata(uid, Labels.DRAINED, storeId));
                 yield List.of();
@@ -189,6 +193,17 @@ final class StepRunner {
             evict(key, restart.pod(), restart.uid(), seen);
             return List.of();
         } catch (KubernetesClientException e) {
+            // Kubernetes reports this with status 500 and no reason code.
+            if (words(e).contains("more than one PodDisruptionBudget")) {
+                return List.of(new Wait(
+                        Check.EVICTION_REFUSED,
+                        "Pod/" + restart.pod(),
+                        "the rolling restart is blocked: more than one PodDisruptionBudget selects " + restart.pod()
+                                + ", and Kubernetes refuses to evict such a pod",
+                        "keep PodDisruptionBudget/" + key.name() + ", which the operator maintains, and delete the"
+                                + " other budget or exclude these pods from its selector; kubectl get pdb -n "
+                                + key.namespace() + " lists the budgets"));
+            }
             if (e.getCode() != TOO_MANY_REQUESTS) {
                 throw e;
             }

@@ -12,6 +12,7 @@ import io.kvcluster.operator.observation.Shape;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
+import io.kvcluster.operator.resources.PruneProtection;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.math.BigDecimal;
@@ -35,6 +36,9 @@ public final class Claims {
     /** A claim that has to say whose data it holds. */
     public record Unlabelled(String claim, String clusterId) {}
 
+    /** A PVC that lacks these annotations of {@link PruneProtection}. */
+    public record Unprotected(String claim, Map<String, String> annotations) {}
+
     /** A claim that is smaller than the spec wants. */
     public record TooSmall(String claim, String uid, String from, String to) {}
 
@@ -56,6 +60,18 @@ public final class Claims {
             }
         }
         return found;
+    }
+
+    /** The PVC template of a StatefulSet is immutable, so StatefulSets of earlier releases keep creating such PVCs. */
+    public static List<Unprotected> unprotected(Observation world) {
+        return world.claims().stream()
+                .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null)
+                .map(claim -> new Unprotected(
+                        claim.getMetadata().getName(),
+                        PruneProtection.missingFrom(
+                                Objects.requireNonNullElse(claim.getMetadata().getAnnotations(), Map.of()))))
+                .filter(claim -> !claim.annotations().isEmpty())
+                .toList();
     }
 
     public static List<TooSmall> tooSmall(Observation world) {

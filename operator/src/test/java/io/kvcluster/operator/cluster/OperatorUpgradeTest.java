@@ -3,8 +3,11 @@ package io.kvcluster.operator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another version of the operator makes pods in another way. It does so for pods that start anyway, and restarts none for it. */
@@ -12,6 +15,7 @@ class OperatorUpgradeTest {
     private static final String THREE = "{replicas: 3, partitions: 16}";
     private static final String SIX = "{replicas: 6, partitions: 16}";
     private static final String NEWER = "storage-node:newer";
+    private static final String SYNC_OPTIONS = "argocd.argoproj.io/sync-options";
 
     @Test
     void theTemplateIsOfTheNewVersionAndNoPodRestarts() {
@@ -57,6 +61,32 @@ class OperatorUpgradeTest {
                 .run();
         assertThat(stage.started).containsExactlyInAnyOrder("demo-0", "demo-1", "demo-2");
         assertThat(stage.waits()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                             | Prune=false,Delete=false
+            ServerSideApply=true           | ServerSideApply=true,Prune=false,Delete=false
+            'Replace=false, Prune=confirm' | 'Replace=false, Prune=confirm,Delete=false'
+            """)
+    void existingVolumesAreProtectedFromArgoCdAndNoPodRestarts(String before, String after) {
+        for (String spec : List.of(THREE, "{replicas: 3, partitions: 16, stopped: true}")) {
+            Stage stage = Stage.settled(THREE).want(spec).run();
+            stage.world.claim(
+                    "demo-1",
+                    claim -> claim.edit()
+                            .editMetadata()
+                            .withAnnotations(before.isEmpty() ? Map.<String, String>of() : Map.of(SYNC_OPTIONS, before))
+                            .endMetadata()
+                            .build());
+            stage.done.clear();
+            stage.run();
+            assertThat(stage.world.claims().get("data-demo-1").getMetadata().getAnnotations())
+                    .containsEntry(SYNC_OPTIONS, after)
+                    .containsEntry("argocd.argoproj.io/compare-options", "IgnoreExtraneous");
+            assertThat(stage.done).singleElement().asString().contains("data-demo-1");
+            assertThat(stage.started).isEmpty();
+        }
     }
 
     private static String image(Stage stage) {

@@ -553,6 +553,7 @@ class PlannerTest {
             case Step.UnmarkDrained mark -> "UnmarkDrained " + mark.claim();
             case Step.DeleteClaim delete -> "DeleteClaim " + delete.claim();
             case Step.LabelClaim label -> "LabelClaim " + label.claim();
+            case Step.ProtectClaim protect -> "ProtectClaim " + protect.claim();
             case Step.QuarantineClaim set -> "QuarantineClaim " + set.claim();
             case Step.RecreateStatefulSet recreate -> "RecreateStatefulSet " + recreate.set();
             case Step.GrowVolume grow -> "GrowVolume " + grow.claim() + " " + grow.from() + "->" + grow.to();

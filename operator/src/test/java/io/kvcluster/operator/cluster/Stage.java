@@ -320,6 +320,14 @@ final class Stage {
             case Step.RefuseRecovery(String _, String annotation) -> world.annotate(Labels.FORCE_RECOVERY, annotation);
             case Step.PushRing push -> push.targets().forEach(target -> take(push, target));
             case Step.LabelClaim label -> world.claimLabel(podOf(label.claim()), Labels.CLUSTER_ID, label.clusterId());
+            case Step.ProtectClaim protect ->
+                world.claim(
+                        podOf(protect.claim()),
+                        claim -> claim.edit()
+                                .editMetadata()
+                                .addToAnnotations(protect.annotations())
+                                .endMetadata()
+                                .build());
             case Step.MarkDrained mark -> world.claimLabel(podOf(mark.claim()), Labels.DRAINED, mark.storeId());
             case Step.UnmarkDrained mark -> world.claim(podOf(mark.claim()), Stage::withoutMark);
             case Step.DeleteClaim delete -> deleteClaim(delete.claim());

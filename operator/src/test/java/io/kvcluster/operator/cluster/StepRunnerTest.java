@@ -101,6 +101,22 @@ class StepRunnerTest {
     }
 
     @Test
+    void aSecondDisruptionBudgetIsReportedWithItsRemedy() {
+        evictionAnswers(
+                500,
+                new StatusBuilder()
+                        .withCode(500)
+                        .withMessage(
+                                "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.")
+                        .build());
+        assertThat(run(plan())).singleElement().satisfies(wait -> {
+            assertThat(wait.name()).isEqualTo("EvictionRefused");
+            assertThat(wait.toString())
+                    .contains("more than one PodDisruptionBudget selects demo-0", "keep PodDisruptionBudget/demo");
+        });
+    }
+
+    @Test
     void aPodIsNotEvictedWhenTheApiServerShowsAnotherWorldThanTheCaches() throws InterruptedException {
         world.withSpec(NEW).objectsAsDesired();
         List<Step> steps = plan();

@@ -29,6 +29,7 @@ import io.kvcluster.operator.resources.NodeServiceAccount;
 import io.kvcluster.operator.resources.NodeStatefulSet;
 import io.kvcluster.operator.resources.NodesService;
 import io.kvcluster.operator.resources.PodSettings;
+import io.kvcluster.operator.resources.PruneProtection;
 import io.kvcluster.operator.resources.RingConfigMap;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
@@ -586,6 +587,7 @@ public final class World implements ResourceReader {
                         .withName(Names.claim(pod))
                         .withNamespace("ns")
                         .withUid("uid-" + Names.claim(pod))
+                        .withAnnotations(PruneProtection.missingFrom(Map.of()))
                         .withLabels(Labels.of("demo", zone))
                         .endMetadata()
                         .withNewSpec()

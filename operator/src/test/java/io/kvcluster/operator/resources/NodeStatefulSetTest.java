@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvcluster.operator.observation.World;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,27 @@ class NodeStatefulSetTest {
         World world = World.justApplied(spec);
         return NodeStatefulSet.desired(
                 world.cluster(), world.cluster().getSpec(), zone, 2, PodSettings.of("node:default"));
+    }
+
+    @Test
+    void podsRunOnLinuxInAdditionToTheUsersNodeSelector() {
+        assertThat(desired("{podTemplate: {spec: {nodeSelector: {disk: ssd}}}}", "")
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec()
+                        .getNodeSelector())
+                .isEqualTo(Map.of("kubernetes.io/os", "linux", "disk", "ssd"));
+    }
+
+    @Test
+    void newVolumesAreProtectedFromArgoCd() {
+        assertThat(desired("{}", "")
+                        .getSpec()
+                        .getVolumeClaimTemplates()
+                        .getFirst()
+                        .getMetadata()
+                        .getAnnotations())
+                .containsEntry("argocd.argoproj.io/sync-options", "Prune=false,Delete=false");
     }
 
     @Test
