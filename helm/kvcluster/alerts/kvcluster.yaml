@@ -170,6 +170,26 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }} in {{ $labels.namespace }} is unavailable"
           description: "Some partitions cannot serve a consistency level that is in use. The Available condition gives the cause and the remedy: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}. See docs/concepts/failure-modes.md."
+      - alert: KvClusterDown
+        # Needs only the nodes' metrics. The operator's metrics, if present, exclude stopped and deleted clusters.
+        expr: |
+          (
+            # A node served within the last hour, or the alert is active and the cluster still has scrape targets.
+            max by (namespace, cluster) (max_over_time(kvstore_ready[1h])) > 0
+            or max by (namespace, cluster) (ALERTS{alertname="KvClusterDown"}) and on (namespace, cluster) up
+          )
+          unless on (namespace, cluster) kvstore_ready == 1
+          unless on (namespace, cluster) kvcluster_operator_stopped > 0
+          unless on (namespace, cluster) (
+            # Deleted: the operator is running and no longer reports the cluster.
+            (max_over_time(kvcluster_operator_stopped[2h]) and on (job) kvcluster_operator_api_errors_total)
+            unless on (namespace, cluster) kvcluster_operator_stopped
+          )
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node of {{ $labels.cluster }} in {{ $labels.namespace }} is serving"
+          description: "All nodes are unready, unreachable or gone. Check kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }} and the cluster's pods. See docs/concepts/failure-modes.md."
       - alert: KvOperatorMemberLost
         expr: kvcluster_operator_members_live < kvcluster_operator_members unless kvcluster_operator_stopped > 0
         for: 10m

@@ -3,11 +3,7 @@ package io.kvcluster.e2e.dashboards;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
-import io.kvcluster.e2e.testbed.Settings;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,11 +55,9 @@ final class AlertRulesCheck {
 
     @Test
     void alertsFireForFailingClustersAndNotForHealthyOrStoppedOnes(@TempDir Path folder) throws IOException {
-        Path binary = Path.of(Settings.text("prometheus").orElse("/usr/bin/prometheus"));
-        HttpServer operator = operator();
-        String address = "127.0.0.1:" + operator.getAddress().getPort();
-        try (Prometheus prometheus = Prometheus.start(
-                binary, folder, Observability.alertFile(), List.of(new Prometheus.Scraped(address, "{}")))) {
+        try (MetricsPage page = new MetricsPage(OPERATOR + NODES);
+                Prometheus prometheus =
+                        Prometheus.start(folder, List.of(new Prometheus.Scraped(page.address(), "{}")))) {
             await("the operator is scraped")
                     .atMost(SCRAPES)
                     .until(() -> !prometheus.query("kvcluster_operator_stopped").isEmpty());
@@ -82,21 +76,20 @@ final class AlertRulesCheck {
                             "KvGroupsWithoutLeader failing",
                             "KvOperatorMemberLost short",
                             "KvRaftMemoryHigh failing");
-        } finally {
-            operator.stop(0);
         }
     }
 
-    private static HttpServer operator() throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/metrics", exchange -> {
-            byte[] text = (OPERATOR + NODES).getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
-            exchange.sendResponseHeaders(200, text.length);
-            exchange.getResponseBody().write(text);
-            exchange.close();
-        });
-        server.start();
-        return server;
+    /** Outages that last for hours, in the simulated time of promtool, which is installed beside Prometheus. */
+    @Test
+    void theOutageAlertFollowsItsTimelines() throws IOException, InterruptedException {
+        Process promtool = new ProcessBuilder(
+                        Prometheus.binary().resolveSibling("promtool").toString(),
+                        "test",
+                        "rules",
+                        "src/test/resources/alerts/cluster-down.yaml")
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(promtool.waitFor()).as(output).isZero();
     }
 }

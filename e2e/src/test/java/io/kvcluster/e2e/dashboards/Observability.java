@@ -37,9 +37,33 @@ final class Observability {
         /** As Grafana sends it, for all clusters. */
         String filled() {
             return text.replace("$__rate_interval", "30s")
-                    .replace("$namespace", ".*")
-                    .replace("$cluster", ".*");
+                    .replace("$namespace", allValue("namespace"))
+                    .replace("$cluster", allValue("cluster"));
         }
+    }
+
+    /** The pattern that Grafana substitutes for "All". Fails unless the dashboards agree on it. */
+    private static String allValue(String variable) {
+        List<String> values = dashboards().stream()
+                .flatMap(file -> json(file).at("/templating/list").valueStream())
+                .filter(each -> each.get("name").textValue().equals(variable))
+                .map(each -> each.get("allValue").textValue())
+                .distinct()
+                .toList();
+        if (values.size() != 1) {
+            throw new AssertionError("the dashboards have different allValues for " + variable + ": " + values);
+        }
+        return values.getFirst();
+    }
+
+    /** The query of a panel that has exactly one. */
+    static Query panel(String where) {
+        List<Query> found =
+                panels().stream().filter(query -> query.where().equals(where)).toList();
+        if (found.size() != 1) {
+            throw new AssertionError(where + " has " + found.size() + " queries");
+        }
+        return found.getFirst();
     }
 
     static List<Path> dashboards() {

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kvcluster.e2e.testbed.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -33,9 +34,14 @@ final class Prometheus implements AutoCloseable {
     /** @param labels as the chart's monitors give them, in YAML */
     record Scraped(String address, String labels) {}
 
-    static Prometheus start(Path binary, Path folder, Path rules, List<Scraped> scraped) throws IOException {
+    static Path binary() {
+        return Path.of(Settings.text("prometheus").orElse("/usr/bin/prometheus"));
+    }
+
+    /** Starts with the chart's alerting rules. */
+    static Prometheus start(Path folder, List<Scraped> scraped) throws IOException {
         StringBuilder config = new StringBuilder("global: {scrape_interval: 1s, evaluation_interval: 1s}\n");
-        config.append("rule_files: ['").append(rules).append("']\n");
+        config.append("rule_files: ['").append(Observability.alertFile()).append("']\n");
         config.append("scrape_configs:\n  - job_name: kvcluster\n    static_configs:\n");
         for (Scraped each : scraped) {
             config.append("      - {targets: ['")
@@ -47,7 +53,7 @@ final class Prometheus implements AutoCloseable {
         Path file = Files.writeString(folder.resolve("prometheus.yml"), config);
         int port = freePort();
         Process process = new ProcessBuilder(
-                        binary.toString(),
+                        binary().toString(),
                         "--config.file=" + file,
                         "--storage.tsdb.path=" + folder.resolve("tsdb"),
                         "--web.listen-address=127.0.0.1:" + port)
@@ -71,6 +77,15 @@ final class Prometheus implements AutoCloseable {
             throw new AssertionError(text + ": " + answer);
         }
         return answer.at("/data/result");
+    }
+
+    /** The value of a query that returns exactly one sample. */
+    double number(String text) {
+        JsonNode samples = query(text);
+        if (samples.size() != 1) {
+            throw new AssertionError(text + ": expected one sample, got " + samples);
+        }
+        return Double.parseDouble(samples.at("/0/value/1").textValue());
     }
 
     /** The rules that it loaded, with their health. */
