@@ -16,7 +16,7 @@ jdk:
 	@build/jdk25 > /dev/null
 
 .PHONY: test
-test: jdk ## every layer that needs no cluster and no Docker (mvn verify)
+test: linux jdk ## every layer that needs no cluster and no Docker (mvn verify)
 	$(MVN) verify
 
 .PHONY: maven
@@ -31,8 +31,12 @@ package: maven
 	  awk '/^\[INFO\] Building .*\[[0-9]+\/[0-9]+\]$$/ { print "building " $$3, $$NF; fflush() } /^\[ERROR\]/ { print; fflush() }'
 	@build/kv-cache
 
+.PHONY: linux
+linux:
+	@[ "$$(uname -s)" = Linux ] || { echo "local mode requires Linux, but this is $$(uname -s). Use a Linux VM or container, or install the chart on Kubernetes." >&2; exit 1; }
+
 .PHONY: run
-run: package ## the whole product on this machine: Kubernetes API, operator, three storage nodes (RUN="--http-port 9090 ..." for options)
+run: linux package ## the whole product on this machine: Kubernetes API, operator, three storage nodes (RUN="--http-port 9090 ..." for options)
 	@bin/kv local up --example examples/three-zones.yaml $(RUN) || [ $$? -eq 130 ] # Ctrl-C
 
 .PHONY: java-client
@@ -163,6 +167,9 @@ IMAGE_TAG ?= dev
 IMAGE_BUILD ?= docker build
 OPERATOR_IMAGE ?= kvcluster/operator:$(IMAGE_TAG)
 NODE_IMAGE ?= kvcluster/storage-node:$(IMAGE_TAG)
+# Replaces the JRE image that the Dockerfiles pin.
+BASE_IMAGE ?=
+IMAGE_ARGS = $(if $(BASE_IMAGE),--build-arg BASE_IMAGE=$(BASE_IMAGE))
 
 # Images carry a list of the libraries in them (CycloneDX): target/sbom.cdx.json of each module.
 SBOM = org.cyclonedx:cyclonedx-maven-plugin:2.9.1:makeBom -DoutputFormat=json -DoutputName=sbom.cdx -DincludeTestScope=false \
@@ -173,10 +180,18 @@ image-inputs: jdk
 	$(MVN) -q package $(SBOM) -DskipTests -Dtracing.agent.skip=false -pl storage-node,operator,local -am
 
 .PHONY: images
-images: image-inputs ## build kvcluster/operator and kvcluster/storage-node (IMAGE_BUILD="docker build")
-	$(IMAGE_BUILD) -f Dockerfile.operator -t $(OPERATOR_IMAGE) .
-	$(IMAGE_BUILD) -f Dockerfile.node -t $(NODE_IMAGE) .
+images: image-inputs ## build kvcluster/operator and kvcluster/storage-node (IMAGE_BUILD="docker build", BASE_IMAGE=)
+	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.operator -t $(OPERATOR_IMAGE) .
+	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.node -t $(NODE_IMAGE) .
 	@echo "next: helm install kv helm/kvcluster --set image.tag=$(IMAGE_TAG),nodeImage.tag=$(IMAGE_TAG)"
+
+.PHONY: aot-check
+aot-check: package ## start a node with the image's scripts and AOT cache on an emulated older x86-64 CPU (qemu-user-static; CPU=Westmere)
+	@build/aot-check
+
+.PHONY: helm-check
+helm-check: ## install, upgrade, uninstall and reinstall the chart on a disposable Kubernetes (KUBECONFIG=, HELMS="helm3 helm4"; see e2e/README.md)
+	@IMAGE_TAG=$(IMAGE_TAG) e2e/helm-check
 
 # --- end to end --------------------------------------------------------------------------------------------------------
 # The scenarios alone; "make test" runs them too, on one machine and with short histories. More: E2E_ARGS="-De2e.name=value ...".
@@ -275,7 +290,7 @@ EXPERIMENT = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dfailsaf
 	  '-DargLine=-Xmx1g -XX:TieredStopAtLevel=1' -De2e.experiment.results=$(CURDIR)/docs/results
 
 .PHONY: dashboards
-dashboards: ## Prometheus and Grafana beside "make run", with the chart's dashboards (installed, or by Docker; SERVER=localhost:8080)
+dashboards: ## Prometheus and Grafana beside "make run", with the chart's dashboards (installed, or by Docker; SERVER=localhost:8080, OPERATOR=host:port)
 	@build/dashboards
 
 .PHONY: sweep

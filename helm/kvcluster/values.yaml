@@ -2,7 +2,7 @@
 image:
   repository: kvcluster/operator
   tag: "" # the chart's appVersion; "make images" makes dev
-  pullPolicy: "" # IfNotPresent with a registry in the repository, else Never: a name without one would be asked of Docker Hub
+  pullPolicy: "" # IfNotPresent if the repository names a registry, otherwise usually Never; see docs/helm.md
 # Secrets to pull images with: [{name: …}]. Storage pods use them too, where their namespace has Secrets of these names.
 imagePullSecrets: []
 
@@ -19,7 +19,7 @@ leaderElection: true
 # Namespaces to watch. Empty: all, with a ClusterRole. Otherwise a Role in each of them. Several releases must not watch the same.
 watchNamespaces: []
 
-# Helm installs the CRD and never changes it; the operator brings it up to date when it starts, if it may.
+# Helm creates the CRD. With upgrade: true, the operator owns it from then on and updates it at startup. See docs/helm.md.
 crd:
   upgrade: true
 
@@ -41,7 +41,7 @@ rbac:
 resources:
   requests: {cpu: 50m, memory: 256Mi}
   limits: {memory: 384Mi}
-nodeSelector: {}
+nodeSelector: {} # in addition to kubernetes.io/os: linux
 tolerations: []
 affinity: {}
 priorityClassName: ""
@@ -66,6 +66,8 @@ metrics:
   serviceMonitor: false # the operator
   podMonitor: false # the storage pods, with the labels that the dashboards select by
   alerts: false # a PrometheusRule of alerts/kvcluster.yaml
+  # Additional labels of these three objects. By default, kube-prometheus-stack selects them by {release: <its release name>}.
+  labels: {}
 
 # Grafana dashboards kvstore-consistency, kvstore-performance and kvstore-cap as ConfigMaps, for Grafana's sidecar to find.
 dashboards:

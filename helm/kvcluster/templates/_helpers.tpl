@@ -10,6 +10,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end -}}
 
+{{/* With --reuse-values, a value that the installed chart did not have is absent. Every template must allow for that. */}}
+{{- define "kvcluster.monitoringLabels" -}}
+{{- merge (dict) (.Values.metrics.labels | default dict) (include "kvcluster.labels" . | fromYaml) | toYaml -}}
+{{- end -}}
+
 {{- define "kvcluster.selector" -}}
 app.kubernetes.io/name: kvcluster-operator
 app.kubernetes.io/instance: {{ .Release.Name }}
@@ -35,12 +40,17 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 {{- end -}}
 
-{{/* Docker Hub would be asked for a name without a registry, where anybody may own it. */}}
+{{/*
+A name without a registry resolves to Docker Hub, where anybody may own it, so new releases do not pull it. "helm template" (Argo CD) has no
+lookup and cannot distinguish a new release from one that pulls from Docker Hub. There, only the chart's own image names are not pulled.
+*/}}
 {{- define "kvcluster.pullPolicy" -}}
 {{- $host := splitList "/" .image.repository | first -}}
 {{- if .image.pullPolicy -}}
 {{- .image.pullPolicy -}}
 {{- else if and (contains "/" .image.repository) (or (contains "." $host) (contains ":" $host) (eq $host "localhost")) -}}
+IfNotPresent
+{{- else if and (ne $host "kvcluster") (not (lookup "apps/v1" "Deployment" .root.Release.Namespace "")) -}}
 IfNotPresent
 {{- else -}}
 {{- include "kvcluster.unnamedRegistry" .root -}}

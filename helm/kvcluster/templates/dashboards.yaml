@@ -4,7 +4,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ base $path | trimSuffix ".json" }}
+  name: {{ $.Release.Name }}-{{ base $path | trimSuffix ".json" }}
   namespace: {{ default $.Release.Namespace $.Values.dashboards.namespace }}
   labels:
     {{- include "kvcluster.labels" $ | nindent 4 }}

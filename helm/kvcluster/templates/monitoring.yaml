@@ -5,7 +5,7 @@ kind: PodMonitor
 metadata:
   name: {{ include "kvcluster.name" . }}-nodes
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "kvcluster.labels" . | nindent 4 }}
+  labels: {{- include "kvcluster.monitoringLabels" . | nindent 4 }}
 spec:
   namespaceSelector:
     {{- if .Values.watchNamespaces }}
@@ -30,7 +30,7 @@ kind: PrometheusRule
 metadata:
   name: {{ include "kvcluster.name" . }}
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "kvcluster.labels" . | nindent 4 }}
+  labels: {{- include "kvcluster.monitoringLabels" . | nindent 4 }}
 spec:
 {{ .Files.Get "alerts/kvcluster.yaml" | indent 2 }}
 {{- end }}

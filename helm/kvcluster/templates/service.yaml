@@ -17,7 +17,7 @@ kind: ServiceMonitor
 metadata:
   name: {{ include "kvcluster.name" . }}
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "kvcluster.labels" . | nindent 4 }}
+  labels: {{- include "kvcluster.monitoringLabels" . | nindent 4 }}
 spec:
   selector:
     matchLabels: {{- include "kvcluster.selector" . | nindent 6 }}
