@@ -62,6 +62,15 @@ spec:
             {{- with include "kvcluster.otlpEndpoint" . }}
             - name: OTEL_EXPORTER_OTLP_ENDPOINT
               value: {{ . | quote }}
+            {{- /* Only traces are exported, unless extraEnv selects an exporter. */}}
+            {{- $overridden := list }}
+            {{- range $.Values.extraEnv }}{{ $overridden = append $overridden .name }}{{ end }}
+            {{- range list "OTEL_LOGS_EXPORTER" "OTEL_METRICS_EXPORTER" }}
+            {{- if not (has . $overridden) }}
+            - name: {{ . }}
+              value: none
+            {{- end }}
+            {{- end }}
             {{- end }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
