@@ -101,7 +101,11 @@ public record NodeClient(String name, PodAddress address) {
     }
 
     public Answer ask(String path) {
-        return send("GET", path, new byte[0], Map.of());
+        return ask(path, Map.of());
+    }
+
+    public Answer ask(String path, Map<String, String> headers) {
+        return send("GET", path, new byte[0], headers);
     }
 
     /** False also when nothing answers. */

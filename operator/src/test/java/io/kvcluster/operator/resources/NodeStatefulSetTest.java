@@ -33,6 +33,15 @@ class NodeStatefulSetTest {
     }
 
     @Test
+    void envFromCannotSetReservedVariables() {
+        String spec =
+                "{podTemplate: {spec: {containers: [{name: storage-node, envFrom: [{configMapRef: {name: variables}}]}]}}}";
+
+        assertThat(container(desired(spec, "")).getEnv())
+                .contains(new EnvVar("KV_EXPERIMENT_FILE", "", null), new EnvVar("KV_HTTP_PORT", "", null));
+    }
+
+    @Test
     void newVolumesAreProtectedFromArgoCd() {
         assertThat(desired("{}", "")
                         .getSpec()
