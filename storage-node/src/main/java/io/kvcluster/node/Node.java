@@ -33,6 +33,7 @@ import io.kvcluster.node.telemetry.OperationCounts;
 import io.kvcluster.node.telemetry.RepairCounts;
 import io.kvcluster.node.telemetry.Tracing;
 import io.kvcluster.proto.admin.NodeStatus.Phase;
+import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingJson;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import java.io.IOException;
@@ -56,6 +57,7 @@ final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final int RAFT_SHARE_OF_HEAP = 6;
     private static final Duration MOUNTED_RING_EVERY = Duration.ofSeconds(5);
+    private static final Duration CLOCK_POLL = Duration.ofMillis(50);
     private static final int STORE_CLOSE_SECONDS = 30;
     private static final int HAND_OVER_SECONDS = 3;
 
@@ -101,7 +103,7 @@ final class Node {
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
         http = HttpServer.start(
                 at(config.httpPort(), config.leaderHttpPort()),
-                new RpcBackend(info, access, access, access, access, health, page, tracing.requests()),
+                new RpcBackend(info, access, access, access, access, health::forClients, page, tracing.requests()),
                 environment.clock(),
                 rpcLimits,
                 new HttpOrigins(config.allowedOrigins()));
@@ -148,7 +150,14 @@ final class Node {
                 at(config.clientPort(), config.leaderGrpcPort()),
                 eventLoops,
                 new RpcBackend(
-                        info, core.handler(), core.keys(), core.finder(), access, health, page, tracing.requests()),
+                        info,
+                        core.handler(),
+                        core.keys(),
+                        core.finder(),
+                        access,
+                        health::forClients,
+                        page,
+                        tracing.requests()),
                 repairs,
                 environment.clock(),
                 rpcLimits);
@@ -168,7 +177,18 @@ final class Node {
         transport.start(List.of(new NodeAdminService(
                 core.keeper(), core.addresses(), core.peerLoop(), status, core.moves()::progress, repairs::ask)));
         mounted.ifPresent(MountedRing::start);
+        core.peerLoop().post(this::awaitClockComparison);
         LOG.info("event=started httpPort={} clientPort={} peerPort={}", http.port(), clients.port(), transport.port());
+    }
+
+    private void awaitClockComparison() {
+        Ring ring = core.keeper().current();
+        if (ring != null && (ring.members().size() == 1 || core.peers().hasComparedClocks())) {
+            health.clocksCompared();
+            clients.healthChanged();
+        } else {
+            core.peerLoop().after(CLOCK_POLL.toNanos(), this::awaitClockComparison);
+        }
     }
 
     private void entered(Membership membership, NodeMetrics metrics) {

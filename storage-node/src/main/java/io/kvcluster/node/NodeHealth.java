@@ -7,9 +7,23 @@ import io.kvcluster.proto.admin.NodeStatus.Phase;
 final class NodeHealth implements HealthView {
     private volatile Health health = new Health(Phase.RECOVERING, "the store is being opened");
 
+    private volatile boolean clocksCompared;
+
     @Override
     public Health now() {
         return health;
+    }
+
+    /** The health that probes see. A node refuses clients until it has compared clocks, but already serves its peers. */
+    Health forClients() {
+        Health now = health;
+        return now.ready() && !clocksCompared
+                ? new Health(Phase.RECOVERING, "the node is comparing its clock with those of the other members")
+                : now;
+    }
+
+    void clocksCompared() {
+        clocksCompared = true;
     }
 
     void recovering(String message) {

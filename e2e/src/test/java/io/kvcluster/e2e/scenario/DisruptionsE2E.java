@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Kubectl;
@@ -25,6 +26,7 @@ import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -146,6 +148,29 @@ final class DisruptionsE2E {
         }
         assertThat(report.failures()).isEmpty();
         cluster.delete();
+    }
+
+    @Test
+    @Tag(Ability.NEEDS_KILL_9)
+    void aRestartedPodServesItsFirstRequestAfterBecomingReady() {
+        Cluster cluster = Cluster.shared(target);
+        for (String pod : cluster.podNames()) {
+            NodeClient node = cluster.node(pod);
+            assertThat(target.kill9(pod)).isTrue();
+            await("the node has stopped")
+                    .atMost(target.patience())
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(() -> !node.isReady());
+            await("the node is ready")
+                    .atMost(target.patience())
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(node::isReady);
+
+            // Level local needs no other member.
+            assertThat(node.get("disruptions/absent", "consistency=local").reason())
+                    .isEqualTo("NOT_FOUND");
+            cluster.awaitSettled();
+        }
     }
 
     private static List<String> uids(Cluster cluster) {

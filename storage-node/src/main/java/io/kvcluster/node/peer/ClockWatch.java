@@ -83,7 +83,7 @@ final class ClockWatch {
     /** See {@link #isCompared}. */
     private volatile boolean compared = true;
 
-    private boolean hadPeers;
+    private volatile boolean hadPeers;
     private long firstPeersNanos;
     private long correction;
     private long undecidedNanos;
@@ -113,6 +113,11 @@ final class ClockWatch {
      */
     boolean isCompared() {
         return compared;
+    }
+
+    /** As {@link #isCompared}, but also false before the first ring with peers has been seen. Any thread. */
+    boolean isComparedWithPeers() {
+        return hadPeers && compared;
     }
 
     /**
@@ -169,9 +174,9 @@ final class ClockWatch {
 
     private void compare(boolean known, int members, long nowNanos) {
         if (!hadPeers && members > 1) {
-            hadPeers = true;
             firstPeersNanos = nowNanos;
             compared = known || members == 2;
+            hadPeers = true;
         } else if (!compared) {
             compared = known || nowNanos - firstPeersNanos > ALONE_NANOS;
         }

@@ -155,6 +155,11 @@ public final class PeerNetwork implements Peers {
         return links.clocks().report();
     }
 
+    /** Whether the first comparison with the clocks of other members is over. Any thread. */
+    public boolean hasComparedClocks() {
+        return links.clocks().isComparedWithPeers();
+    }
+
     @Override
     public @Nullable String outOfStep() {
         if (!links.clocks().isCompared()) {
