@@ -80,7 +80,13 @@ final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, Cluste
     @Override
     public List<NodeView> nodes() {
         NodeCore core = recovered;
-        return core == null ? List.of() : core.members().nodes();
+        return core == null
+                ? List.of()
+                : core.members().nodes().stream()
+                        .map(view -> view.toBuilder()
+                                .setDiskFull(core.peers().isDiskFull(view.getStoreId()))
+                                .build())
+                        .toList();
     }
 
     @Override

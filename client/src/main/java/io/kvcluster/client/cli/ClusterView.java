@@ -39,6 +39,27 @@ record ClusterView(Ring ring, List<NodeView> nodes, String asked) {
         return count(partition -> upReplicas(partition) < ring.majority(partition));
     }
 
+    /** The names of the members that are up and have a full disk. */
+    List<String> fullDisks() {
+        return nodes.stream()
+                .filter(node -> node.getUp() && node.getDiskFull())
+                .map(NodeView::getName)
+                .toList();
+    }
+
+    /** Partitions in which full disks leave too few replicas for a write at quorum. */
+    long withoutSpace() {
+        List<String> full = fullDisks();
+        return count(partition -> {
+            long fullReplicas = ring.replicas(partition).stream()
+                    .map(Member::getName)
+                    .filter(full::contains)
+                    .count();
+            int needed = ring.hasSingleLeader(partition) ? ring.write(partition) : ring.majority(partition);
+            return fullReplicas > 0 && upReplicas(partition) - fullReplicas < needed;
+        });
+    }
+
     long membersUp() {
         return nodes.stream().filter(NodeView::getUp).count();
     }

@@ -34,7 +34,7 @@ final class StatusCommand implements Callable<Integer> {
             if (cluster.membersUp() < cluster.nodes().size()) {
                 output.hint("Which, and since when: kv nodes. Why: kubectl describe kvclusters");
             }
-            return cluster.withoutMajority() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+            return cluster.withoutMajority() == 0 && cluster.withoutSpace() == 0 ? ExitCode.DONE : ExitCode.FAILED;
         }
     }
 
@@ -50,6 +50,8 @@ final class StatusCommand implements Callable<Integer> {
         json.put("members", cluster.nodes().size()).put("membersUp", cluster.membersUp());
         json.put("degradedPartitions", cluster.degraded());
         json.put("partitionsWithoutMajority", cluster.withoutMajority());
+        json.put("partitionsWithoutSpace", cluster.withoutSpace());
+        json.set("diskFull", Output.JSON.valueToTree(cluster.fullDisks()));
         json.put("asked", cluster.asked());
         json.set(
                 "down",
@@ -74,6 +76,10 @@ final class StatusCommand implements Callable<Integer> {
                 ring.defaults().getConsistency(),
                 ring.defaults().getConflictResolution(),
                 ring.defaults().getDurability());
+        if (!cluster.fullDisks().isEmpty()) {
+            out.println("disks        full: " + String.join(", ", cluster.fullDisks())
+                    + "; delete keys or increase spec.storage.size");
+        }
         out.println("keys         " + verdict(cluster));
     }
 
@@ -92,6 +98,11 @@ final class StatusCommand implements Callable<Integer> {
             return output.ansi()
                     .string("@|red,bold no majority for " + cluster.withoutMajority()
                             + " partitions: no reads and writes at quorum there|@");
+        }
+        if (cluster.withoutSpace() > 0) {
+            return output.ansi()
+                    .string("@|red,bold " + cluster.withoutSpace()
+                            + " partitions refuse puts because disks are full; reads and deletes work|@");
         }
         return cluster.degraded() > 0
                 ? output.ansi()

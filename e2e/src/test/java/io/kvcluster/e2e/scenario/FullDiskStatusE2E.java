@@ -1,0 +1,63 @@
+package io.kvcluster.e2e.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.kvcluster.client.cli.KvMain;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.testbed.Ability;
+import io.kvcluster.e2e.testbed.Scenario;
+import io.kvcluster.e2e.testbed.Target;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@code kv status} fails while full disks prevent writes. */
+@Scenario
+@Tag(Ability.NEEDS_FULL_DISK)
+final class FullDiskStatusE2E {
+    private final Target target;
+
+    FullDiskStatusE2E(Target target) {
+        this.target = target;
+    }
+
+    @Test
+    void statusNamesFullDisksAndFailsOnceAMajorityIsFull() {
+        Cluster cluster = new Cluster(target, "full");
+        cluster.apply(Spec.of(target).with("partitions", 8));
+        cluster.awaitSettled();
+        List<String> pods = cluster.podNames();
+        try {
+            target.fillDisk(pods.get(0));
+            awaitStatus(cluster, 0, "full: " + pods.get(0));
+            target.fillDisk(pods.get(1));
+            awaitStatus(cluster, 1, "8 partitions refuse puts");
+        } finally {
+            pods.subList(0, 2).forEach(target::freeDisk);
+        }
+        awaitStatus(cluster, 0, "all served");
+        cluster.delete();
+    }
+
+    private void awaitStatus(Cluster cluster, int exitCode, String text) {
+        NodeClient node = cluster.nodes().getFirst();
+        await().atMost(target.patience()).untilAsserted(() -> {
+            // A node notices a full disk when it needs space.
+            NodeClient.Answer _ = node.putBytes("filler", new byte[1 << 20], "consistency=all");
+            StringWriter output = new StringWriter();
+            int code = KvMain.run(
+                    new PrintWriter(output),
+                    new PrintWriter(output),
+                    "status",
+                    "--server",
+                    node.address().grpc().toString());
+            assertThat(output.toString()).contains(text);
+            assertThat(code).isEqualTo(exitCode);
+        });
+    }
+}
