@@ -1,5 +1,6 @@
 package io.kvcluster.client.bulk;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -69,6 +70,11 @@ public final class ExportFile implements Closeable {
      * @throws FileAlreadyExistsException when it does
      */
     public static ExportFile open(Path file, boolean resume) throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new IOException(
+                    file
+                            + " is not a regular file. To write to a device or a pipe, export to - and redirect standard output");
+        }
         Path progressFile = file.resolveSibling(file.getFileName() + ".progress");
         boolean resumable = Files.exists(progressFile);
         if (Files.exists(file) && !resumable && (!resume || Files.size(file) > 0)) {
@@ -174,11 +180,17 @@ public final class ExportFile implements Closeable {
     }
 
     private static Progress read(Path file) throws IOException {
-        JsonNode json = JSON.readTree(file.toFile());
+        String invalid = file + " is not a progress file of kv export. Remove it and the export, then export again";
+        JsonNode json;
+        try {
+            json = JSON.readTree(file.toFile());
+        } catch (JsonProcessingException e) {
+            throw new IOException(invalid, e);
+        }
         if (!json.path("partition").isInt()
                 || !json.path("bytes").isIntegralNumber()
                 || !json.path("after").isTextual()) {
-            throw new IOException(file + " is no progress of kv export");
+            throw new IOException(invalid);
         }
         return new Progress(
                 json.path("partition").asInt(),

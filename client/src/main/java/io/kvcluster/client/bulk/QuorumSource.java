@@ -51,7 +51,7 @@ final class QuorumSource implements ExportSource {
             switch (reading.outcome()) {
                 case GetOutcome.Found found -> {
                     entries.add(entry(keys.get(i), found, reading));
-                    withSiblings += found.siblings().isEmpty() ? 0 : 1;
+                    withSiblings += entries.getLast().siblings().isEmpty() ? 0 : 1;
                 }
                 case GetOutcome.NotFound _ -> {}
                 case GetOutcome.Failed(String reason, String message, boolean _) ->

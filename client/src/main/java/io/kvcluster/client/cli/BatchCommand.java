@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.BatchItem;
 import io.kvcluster.client.BatchOutcome;
+import io.kvcluster.client.Condition;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.bulk.KeyText;
@@ -91,6 +92,11 @@ final class BatchCommand implements Callable<Integer> {
             ObjectNode json = Outcomes.json(key, outcomes.get(i).outcome());
             outcomes.get(i).mismatch().ifPresent(mismatch -> json.put("version", mismatch.version()));
             outcomes.get(i).expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
+            if (items.get(i) instanceof BatchItem.If(Condition condition, BatchItem _)) {
+                outcomes.get(i)
+                        .mismatch()
+                        .ifPresent(mismatch -> Outcomes.explainRounding(output, condition, mismatch.version()));
+            }
             results.add(json);
             table.row(
                     KeyText.of(key),

@@ -53,6 +53,14 @@ final class ConnectionOptions {
         return RequestOptions.DEFAULT.at(level).within(timeout);
     }
 
+    /** The options that select the same cluster again. */
+    String arguments() {
+        StringBuilder text = new StringBuilder("--server " + serversText());
+        forwards.forEach((node, address) ->
+                text.append(" --forward ").append(node).append('=').append(address));
+        return text.toString();
+    }
+
     String serversText() {
         return String.join(",", servers.stream().map(Address::toString).toList());
     }

@@ -71,11 +71,12 @@ final class ExportCommand implements Callable<Integer> {
                 exporter.run(ring);
             } catch (IOException e) {
                 throw new IOException(
-                        e.getMessage() + "\n" + Units.count(exporter.exported()) + " keys are written"
+                        e.getMessage() + "\n" + Units.count(exporter.exported()) + " keys are written to "
+                                + (file.equals("-") ? "standard output" : file)
                                 + (file.equals("-")
                                         ? ""
                                         : "; go on with: kv export --resume " + file + " --consistency " + level.label()
-                                                + " --server " + connection.serversText()),
+                                                + " " + connection.arguments()),
                         e);
             }
             report(exporter, begin);

@@ -6,6 +6,7 @@ import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.records.Entry;
 import io.kvcluster.client.records.RecordSource;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +19,11 @@ final class ImportPreview {
     private final List<Entry> first = new ArrayList<>();
     private final List<Long> lines = new ArrayList<>();
     private long records;
+    private long expired;
 
     void read(RecordSource source) throws IOException {
         for (Optional<Entry> entry = source.next(); entry.isPresent(); entry = source.next()) {
+            expired += entry.get().liveValues(Instant.now()).isEmpty() ? 1 : 0;
             if (records++ < SHOWN) {
                 first.add(entry.get());
                 lines.add(source.line());
@@ -51,6 +54,9 @@ final class ImportPreview {
             table.print(out);
             out.println(Units.count(records) + " records, read as " + form + ". Nothing was stored.");
         });
+        if (expired > 0) {
+            output.complain("warning: " + Units.count(expired) + " records have expired and would be skipped");
+        }
     }
 
     private static String shortened(String text) {

@@ -78,14 +78,19 @@ final class Outcomes {
                             + (version == 0 ? "has no value" : "has version " + Long.toUnsignedString(version))
                             + " [VERSION_MISMATCH]");
                 }
-                if (condition instanceof Condition.Version(long expected)
-                        && Math.abs(expected - version) <= Math.ulp((double) version)
-                        && isRounded(expected)) {
-                    output.complain("--if-version " + expected
-                            + " looks like a rounded JSON number. Read .versionString instead of .version");
-                }
+                explainRounding(output, condition, version);
                 return exitCodes.negative();
             }
+        }
+    }
+
+    /** Explains a mismatch if the condition is the current version, rounded. */
+    static void explainRounding(Output output, Condition condition, long version) {
+        if (condition instanceof Condition.Version(long expected)
+                && Math.abs(expected - version) <= Math.ulp((double) version)
+                && isRounded(expected)) {
+            output.complain("version " + expected
+                    + " looks like a rounded JSON number. Read .versionString instead of .version");
         }
     }
 

@@ -9,6 +9,7 @@ import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.bulk.KeyText;
 import java.io.IOException;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,6 +24,7 @@ final class PrefixDelete {
     private long deleted;
     private long failed;
     private long unknown;
+    private boolean retryable = true;
 
     PrefixDelete(KvClient client, RequestOptions options, Output output, ByteString prefix) {
         this.client = client;
@@ -40,7 +42,7 @@ final class PrefixDelete {
             count += page.keys().size();
             for (ByteString key : page.keys()) {
                 if (output.isForPeople()) {
-                    output.out().println(KeyText.of(key));
+                    output.out().println(onOneLine(key));
                 } else {
                     KeyText.write(keys.addObject(), key);
                 }
@@ -52,6 +54,13 @@ final class PrefixDelete {
         output.result(json.put("count", count), _ -> {});
         output.hint(Units.count(count) + " keys would be deleted. Nothing was changed.");
         return ExitCode.DONE;
+    }
+
+    private static String onOneLine(ByteString key) {
+        String text = KeyText.of(key);
+        return text.chars().anyMatch(Character::isISOControl)
+                ? "base64:" + Base64.getEncoder().encodeToString(key.toByteArray())
+                : text;
     }
 
     /** Returns the exit code. */
@@ -73,8 +82,8 @@ final class PrefixDelete {
         if (failed + unknown == 0) {
             return ExitCode.DONE;
         }
-        output.complain("stopped after " + failed + " failed deletes and " + unknown
-                + " with an unknown outcome. Run the command again to continue");
+        output.complain("stopped after " + failed + " failed deletes and " + unknown + " with an unknown outcome"
+                + (retryable ? ". Run the command again to continue" : ""));
         return unknown > 0 ? ExitCode.UNKNOWN : ExitCode.FAILED;
     }
 
@@ -84,7 +93,10 @@ final class PrefixDelete {
         }
         switch (outcome) {
             case WriteOutcome.Applied _ -> deleted++;
-            case WriteOutcome.NotApplied _ -> failed++;
+            case WriteOutcome.NotApplied refused -> {
+                failed++;
+                retryable &= refused.retryable();
+            }
             case WriteOutcome.Unknown _ -> unknown++;
         }
     }

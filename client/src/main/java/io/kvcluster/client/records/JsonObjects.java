@@ -146,6 +146,10 @@ final class JsonObjects implements Closeable {
             return "line " + line + record + ": the file ends in the middle of a record. Was it cut off?";
         }
         String from = at == null ? "" : text.wordAt(at.getCharOffset());
+        if (from.startsWith("\uFEFF")) {
+            return "line " + line + record
+                    + ": a byte order mark (U+FEFF) is allowed only at the start. Import the files one by one";
+        }
         return "line " + line + record + ": this is no JSON" + (from.isEmpty() ? "" : " from here on: " + from);
     }
 

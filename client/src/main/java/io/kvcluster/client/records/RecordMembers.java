@@ -3,6 +3,7 @@ package io.kvcluster.client.records;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -155,6 +156,9 @@ final class RecordMembers {
             String name = left.keySet().iterator().next();
             Member member = left.values().iterator().next();
             throw problem("\"" + name + "\" (" + shown(member) + ") has no meaning here and would be lost."
+                    + (name.toLowerCase(Locale.ROOT).contains("expir")
+                            ? " For an expiry, use \"ttl\": \"60s\" or \"expiresAt\": \"2030-01-31T12:00:00Z\"."
+                            : "")
                     + (ignorable ? " To leave it out: --ignore " + name : ""));
         }
     }

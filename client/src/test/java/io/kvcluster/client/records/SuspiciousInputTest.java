@@ -87,4 +87,12 @@ class SuspiciousInputTest {
                         .records())
                 .containsExactly("a=hi", "b=aGk=");
     }
+
+    @Test
+    void errorsNameAByteOrderMarkAndTheSupportedExpiryMembers() {
+        assertThatThrownBy(() -> read("{'key':'a','value':'1'}\n\uFEFF{'key':'b','value':'2'}"))
+                .hasMessageContainingAll("line 2", "byte order mark");
+        assertThatThrownBy(() -> read("{'key':'a','value':'1','expiration_ttl':60}"))
+                .hasMessageContainingAll("expiration_ttl", "expiresAt");
+    }
 }

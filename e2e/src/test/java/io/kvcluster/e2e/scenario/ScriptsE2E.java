@@ -88,14 +88,33 @@ final class ScriptsE2E {
 
         assertThat(run(cluster, "export", first.toString(), "--resume").code()).isEqualTo(1);
         assertThat(first).hasContent(exported);
+        assertThat(run(cluster, "export", directory.toString(), "--resume").err())
+                .contains("not a regular file");
 
         assertThat(run(cluster, "delete", "--prefix", "").code()).isEqualTo(2);
         assertThat(succeed(cluster, "delete", "--prefix", "p/", "--dry-run", "-o", "json")
                         .json()
                         .path("keys"))
                 .hasSize(4);
+        assertThat(succeed(cluster, "delete", "--prefix", "p/", "--dry-run")
+                        .out()
+                        .lines())
+                .contains("base64:cC9hCmI=")
+                .doesNotContain("b");
         assertThat(succeed(cluster, "delete", "--prefix", "p/").out()).contains("4 keys deleted");
         assertThat(succeed(cluster, "keys").out().lines()).containsExactly("b");
+        NodeClient node = cluster.nodes().getFirst();
+        assertThat(node.delete("b", "").json().path("warning").asText()).contains("context");
+        assertThat(node.post("/batch", "{\"operations\":[{\"type\":\"DELETE\",\"key\":\"b\"}]}")
+                        .json()
+                        .at("/results/0/warning")
+                        .asText())
+                .contains("context");
+        assertThat(succeed(cluster, "export", directory.resolve("deleted.jsonl").toString(), "-o", "json")
+                        .json()
+                        .path("withSiblings")
+                        .asInt())
+                .isZero();
         succeed(cluster, "delete", "b");
         assertThat(run(cluster, "get", "b").code()).isEqualTo(1);
         assertThat(run(cluster, "get", "b", "--detailed-exit-codes").code()).isEqualTo(4);

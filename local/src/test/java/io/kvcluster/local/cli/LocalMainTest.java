@@ -2,10 +2,12 @@ package io.kvcluster.local.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,5 +139,19 @@ class LocalMainTest {
         return new ProcessBuilder(command)
                 .redirectOutput(folder.resolve("up.out").toFile())
                 .start();
+    }
+
+    @Test
+    void aFailedWriteToStandardOutputFailsTheCommand() throws Exception {
+        String java = ProcessHandle.current().info().command().orElseThrow();
+        Process process = new ProcessBuilder(
+                        java, "-cp", System.getProperty("java.class.path"), LocalMain.class.getName(), "--help")
+                .redirectOutput(new File("/dev/full"))
+                .start();
+
+        assertThat(process.getErrorStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("cannot write to standard output");
+        assertThat(process.waitFor()).isEqualTo(1);
     }
 }

@@ -128,7 +128,10 @@ final class StoredRecordScan {
                             .findFirst()
                             .map(StoredRecordScan::value)
                             .orElse(null);
-                    add(key, record.greatestHlc(), value, resolved.siblings().size() > 1, false);
+                    long live = resolved.siblings().stream()
+                            .filter(sibling -> sibling.isLive(nowMillis))
+                            .count();
+                    add(key, record.greatestHlc(), value, live > 1, false);
                 });
     }
 

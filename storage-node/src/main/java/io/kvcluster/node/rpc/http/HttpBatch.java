@@ -29,8 +29,10 @@ final class HttpBatch {
     private static final List<String> GET_MEMBERS = List.of("type", "key", "keyEncoding");
 
     private final HttpOperations operations;
+    private final DeleteWarning deleteWarning;
 
-    HttpBatch(HttpOperations operations) {
+    HttpBatch(HttpOperations operations, DeleteWarning deleteWarning) {
+        this.deleteWarning = deleteWarning;
         this.operations = operations;
     }
 
@@ -112,7 +114,7 @@ final class HttpBatch {
     }
 
     /** 200 when every operation succeeded, else 207 and each result has its own status. */
-    private static HttpAnswer answer(List<Command> commands, List<Outcome> outcomes) {
+    private HttpAnswer answer(List<Command> commands, List<Outcome> outcomes) {
         ObjectNode json = HttpJson.newObject();
         json.put("transaction", false);
         ArrayNode results = json.putArray("results");
@@ -124,7 +126,7 @@ final class HttpBatch {
     }
 
     /** True when it succeeded. */
-    private static boolean result(Command command, Outcome outcome, ObjectNode json) {
+    private boolean result(Command command, Outcome outcome, ObjectNode json) {
         json.put("type", type(command));
         HttpResults.key(command.key(), json);
         Optional<Problem> problem = problem(command, outcome);
@@ -136,6 +138,9 @@ final class HttpBatch {
         json.put("status", 200);
         if (outcome instanceof Outcome.Applied applied) {
             HttpResults.written(applied, json);
+            if (command instanceof Command.Delete delete) {
+                deleteWarning.addTo(json, delete.contextToken());
+            }
         } else if (outcome instanceof Outcome.Read read) {
             HttpResults.read(read, Answers.shown(read).orElseThrow(), json);
         }

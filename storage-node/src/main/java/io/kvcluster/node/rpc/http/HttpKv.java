@@ -24,8 +24,10 @@ final class HttpKv {
             HttpParameters.ofOperations(HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION);
 
     private final HttpOperations operations;
+    private final DeleteWarning deleteWarning;
 
-    HttpKv(HttpOperations operations) {
+    HttpKv(HttpOperations operations, DeleteWarning deleteWarning) {
+        this.deleteWarning = deleteWarning;
         this.operations = operations;
     }
 
@@ -72,7 +74,10 @@ final class HttpKv {
         Key key = key(call, query);
         RequestContext context = HttpParameters.context(call, query);
         byte[] token = HttpParameters.contextToken(HttpCall.CONTEXT, call.header(HttpCall.CONTEXT));
-        return written(key, operations.write(call, context, attempt -> new Command.Delete(key, token, attempt)));
+        Outcome outcome = operations.write(call, context, attempt -> new Command.Delete(key, token, attempt));
+        return outcome instanceof Outcome.Applied done
+                ? applied(deleteWarning.addTo(HttpJson.newObject(), token), key, done)
+                : written(key, outcome);
     }
 
     /** All that follows the prefix, slashes too. */

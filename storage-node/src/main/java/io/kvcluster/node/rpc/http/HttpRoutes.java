@@ -36,9 +36,10 @@ final class HttpRoutes {
     private final List<Route> routes;
 
     HttpRoutes(RpcBackend backend, HttpOperations operations) {
-        HttpKv kv = new HttpKv(operations);
+        DeleteWarning deleteWarning = new DeleteWarning(backend.cluster());
+        HttpKv kv = new HttpKv(operations, deleteWarning);
         HttpShortForms forms = new HttpShortForms(operations);
-        HttpBatch batch = new HttpBatch(operations);
+        HttpBatch batch = new HttpBatch(operations, deleteWarning);
         HttpKeys keys = new HttpKeys(backend.keys(), backend.finder(), operations);
         HttpCluster cluster = new HttpCluster(backend.info(), backend.cluster());
         HttpNode node = new HttpNode(backend);
