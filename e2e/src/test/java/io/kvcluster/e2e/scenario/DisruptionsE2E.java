@@ -28,7 +28,9 @@ import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -150,27 +152,39 @@ final class DisruptionsE2E {
         cluster.delete();
     }
 
+    /** With its peers paused, a restarted node waits two seconds for their clocks, and refuses requests meanwhile. */
     @Test
     @Tag(Ability.NEEDS_KILL_9)
-    void aRestartedPodServesItsFirstRequestAfterBecomingReady() {
+    @Tag(Ability.NEEDS_PAUSE)
+    void aRestartedPodIsNotReadyWhileItRefusesRequests() {
         Cluster cluster = Cluster.shared(target);
-        for (String pod : cluster.podNames()) {
-            NodeClient node = cluster.node(pod);
-            assertThat(target.kill9(pod)).isTrue();
+        NodeClient node = cluster.nodes().getFirst();
+        List<String> peers = cluster.podNames().stream()
+                .filter(pod -> !pod.equals(node.name()))
+                .toList();
+        Set<String> reasons = new HashSet<>();
+        peers.forEach(target::pause);
+        try {
+            assertThat(target.kill9(node.name())).isTrue();
             await("the node has stopped")
                     .atMost(target.patience())
-                    .pollInterval(Duration.ofMillis(5))
+                    .pollInterval(Cluster.POLL)
                     .until(() -> !node.isReady());
             await("the node is ready")
                     .atMost(target.patience())
-                    .pollInterval(Duration.ofMillis(5))
+                    .pollInterval(Cluster.POLL)
                     .until(node::isReady);
-
             // Level local needs no other member.
-            assertThat(node.get("disruptions/absent", "consistency=local").reason())
-                    .isEqualTo("NOT_FOUND");
-            cluster.awaitSettled();
+            await().during(Duration.ofSeconds(1))
+                    .pollInterval(Cluster.POLL)
+                    .untilAsserted(() -> reasons.add(
+                            node.get("disruptions/absent", "consistency=local").reason()));
+        } finally {
+            peers.forEach(target::resume);
         }
+
+        assertThat(reasons).containsExactly("NOT_FOUND");
+        cluster.awaitSettled();
     }
 
     private static List<String> uids(Cluster cluster) {
