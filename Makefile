@@ -96,7 +96,7 @@ bench-start: package ## a cluster under full load from its first moment: operati
 .PHONY: bench-peers
 bench-peers: package ## this store beside etcd and Redis, in turn, one load for all; docs/results/peers.md (BENCH="20 3": runs and seconds; LED=2: with a single leader)
 	@$(MVN) -q install -DskipTests -pl client -am
-	@$(MVN) -q -f peers package
+	@$(MVN) -q -f e2e/store-comparison package
 	@LED=$(LED) build/bench-peers $(BENCH)
 
 .PHONY: bench-growth

@@ -23,11 +23,11 @@
     <module>raft</module>
     <module>resolver</module>
     <module>examples/resolver</module>
-    <module>history</module>
+    <module>e2e/history</module>
     <module>storage-node</module>
     <module>operator</module>
     <module>client</module>
-    <module>kube-api</module>
+    <module>local/kube-api</module>
     <module>local</module>
     <module>e2e</module>
   </modules>

@@ -1,4 +1,4 @@
-package io.kvcluster.peers;
+package io.kvcluster.comparison;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -33,10 +33,16 @@ final class Contender implements AutoCloseable {
         this.servers = List.of(pids.split(","));
         List<String> command = new ArrayList<>();
         ProcessHandle.current().info().command().ifPresent(command::add);
-        command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+        command.addAll(List.of(
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Driver.class.getName()));
         command.addAll(List.of(name, addresses, Double.toString(reads)));
-        this.driver = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        this.driver = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         this.orders = driver.outputWriter(StandardCharsets.UTF_8);
         this.answers = driver.inputReader(StandardCharsets.UTF_8);
     }

@@ -1,4 +1,4 @@
-package io.kvcluster.peers;
+package io.kvcluster.comparison;
 
 /** A store under load. One caller at a time uses a {@link Caller}; calls block until the store has answered. */
 interface Peer extends AutoCloseable {

@@ -1,4 +1,4 @@
-package io.kvcluster.peers;
+package io.kvcluster.comparison;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;

@@ -1,4 +1,4 @@
-package io.kvcluster.peers;
+package io.kvcluster.comparison;
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

@@ -6,6 +6,7 @@
     <groupId>io.kvcluster</groupId>
     <artifactId>kvcluster</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kube-api</artifactId>
   <description>A Kubernetes API server inside a Java process: no module of ours beneath it, and nothing of kvcluster in it.</description>

@@ -6,6 +6,7 @@
     <groupId>io.kvcluster</groupId>
     <artifactId>kvcluster</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>history</artifactId>
   <description>Histories of operations and the checkers that judge them; used by tests of other modules.</description>

@@ -1,4 +1,4 @@
-package io.kvcluster.peers;
+package io.kvcluster.comparison;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -18,7 +18,9 @@ final class KvclusterPeer implements Peer {
     private final RequestOptions options;
 
     KvclusterPeer(String level, String[] nodes) {
-        options = RequestOptions.DEFAULT.at(Level.valueOf(level.toUpperCase(Locale.ROOT))).within(Duration.ofSeconds(10));
+        options = RequestOptions.DEFAULT
+                .at(Level.valueOf(level.toUpperCase(Locale.ROOT)))
+                .within(Duration.ofSeconds(10));
         client = KvClient.connect(KvClientConfig.of(Arrays.stream(nodes)
                 .map(node -> Address.parse(node, KvClientConfig.DEFAULT_PORT))
                 .toArray(Address[]::new)));
@@ -32,7 +34,8 @@ final class KvclusterPeer implements Peer {
         return new Caller() {
             @Override
             public void put(String key, byte[] value) {
-                WriteOutcome outcome = client.put(ByteString.copyFromUtf8(key), UnsafeByteOperations.unsafeWrap(value), options);
+                WriteOutcome outcome =
+                        client.put(ByteString.copyFromUtf8(key), UnsafeByteOperations.unsafeWrap(value), options);
                 if (!(outcome instanceof WriteOutcome.Applied)) {
                     throw new IllegalStateException(outcome.toString());
                 }

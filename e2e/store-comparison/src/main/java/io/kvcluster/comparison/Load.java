@@ -1,4 +1,4 @@
-package io.kvcluster.peers;
+package io.kvcluster.comparison;
 
 import io.kvcluster.client.bench.KeyDistribution;
 import java.util.ArrayList;
@@ -36,29 +36,33 @@ final class Load {
         ConcurrentHistogram micros = new ConcurrentHistogram(60_000_000L, 3);
         AtomicReference<Exception> failed = new AtomicReference<>();
         long end = System.nanoTime() + (long) (seconds * 1e9);
-        each((caller, number) -> {
-            SplittableRandom random = new SplittableRandom(number);
-            while (System.nanoTime() < end && failed.get() == null) {
-                String key = key(keys.next(random));
-                long began = System.nanoTime();
-                if (random.nextDouble() < reads) {
-                    caller.get(key);
-                } else {
-                    caller.put(key, value);
-                }
-                micros.recordValue(Math.min(60_000_000L, (System.nanoTime() - began) / 1_000));
-            }
-        }, failed);
+        each(
+                (caller, number) -> {
+                    SplittableRandom random = new SplittableRandom(number);
+                    while (System.nanoTime() < end && failed.get() == null) {
+                        String key = key(keys.next(random));
+                        long began = System.nanoTime();
+                        if (random.nextDouble() < reads) {
+                            caller.get(key);
+                        } else {
+                            caller.put(key, value);
+                        }
+                        micros.recordValue(Math.min(60_000_000L, (System.nanoTime() - began) / 1_000));
+                    }
+                },
+                failed);
         return micros;
     }
 
     /** Puts every key once. */
     void fill() throws Exception {
-        each((caller, number) -> {
-            for (int key = number; key < KEYS; key += callers.size()) {
-                caller.put(key(key), value);
-            }
-        }, new AtomicReference<>());
+        each(
+                (caller, number) -> {
+                    for (int key = number; key < KEYS; key += callers.size()) {
+                        caller.put(key(key), value);
+                    }
+                },
+                new AtomicReference<>());
     }
 
     private String key(int number) {

@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- One load for several stores: "make bench-peers" builds and runs it. No part of the product, and in no image. -->
+<!-- Runs one workload against kvcluster, etcd and Redis. Built by "make bench-peers"; not part of the reactor or the images. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.kvcluster</groupId>
-  <artifactId>peers</artifactId>
+  <artifactId>store-comparison</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <properties>
     <maven.compiler.release>25</maven.compiler.release>

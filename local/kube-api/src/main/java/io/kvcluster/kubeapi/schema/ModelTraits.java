@@ -102,7 +102,8 @@ public final class ModelTraits {
         defaults.put(field, json);
     }
 
-    @Nullable Merge merge(String type, String field) {
+    @Nullable
+    Merge merge(String type, String field) {
         return lists.get(type + "." + field);
     }
 
@@ -114,7 +115,8 @@ public final class ModelTraits {
         return atomicFields.contains(type + "." + field);
     }
 
-    @Nullable String defaultOf(String type, String field) {
+    @Nullable
+    String defaultOf(String type, String field) {
         return defaults.get(type + "." + field);
     }
 }

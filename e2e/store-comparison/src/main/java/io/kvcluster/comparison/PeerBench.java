@@ -1,4 +1,4 @@
-package io.kvcluster.peers;
+package io.kvcluster.comparison;
 
 import io.kvcluster.client.plot.BarChart;
 import java.io.IOException;
@@ -34,7 +34,8 @@ public final class PeerBench {
             for (int run = 1; run <= runs; run++) {
                 for (Contender store : stores) {
                     store.measure(seconds);
-                    System.err.println(run + " " + store.name() + " " + store.runs().getLast());
+                    System.err.println(
+                            run + " " + store.name() + " " + store.runs().getLast());
                 }
             }
         } finally {
@@ -50,19 +51,27 @@ public final class PeerBench {
                 .append(command)
                 .append("`: three nodes of each store and the load on one machine with ")
                 .append(Runtime.getRuntime().availableProcessors())
-                .append(" processors, 50 blocking callers, half reads, 20,000 zipfian keys, values of 1 KiB. Stores and callers are warm. The stores take")
+                .append(
+                        " processors, 50 blocking callers, half reads, 20,000 zipfian keys, values of 1 KiB. Stores and callers are warm. The stores take")
                 .append(" turns; middle value of ")
                 .append(runs)
                 .append(" runs, with the least and the greatest rate. Processor time is of each operation.\n\n")
-                .append("| store | op/s | | p50, ms | p99, ms | CPU of its servers, µs | CPU of the callers, µs |\n|---|---|---|---|---|---|---|\n");
+                .append(
+                        "| store | op/s | | p50, ms | p99, ms | CPU of its servers, µs | CPU of the callers, µs |\n|---|---|---|---|---|---|---|\n");
         for (Contender store : stores) {
             page.append(String.format(
                     Locale.ROOT,
                     "| %s | %,.0f | %,.0f to %,.0f | %.2f | %.2f | %.0f | %.0f |%n",
                     title(store),
                     middle(store, Contender.Run::perSecond),
-                    store.runs().stream().mapToDouble(Contender.Run::perSecond).min().orElse(0),
-                    store.runs().stream().mapToDouble(Contender.Run::perSecond).max().orElse(0),
+                    store.runs().stream()
+                            .mapToDouble(Contender.Run::perSecond)
+                            .min()
+                            .orElse(0),
+                    store.runs().stream()
+                            .mapToDouble(Contender.Run::perSecond)
+                            .max()
+                            .orElse(0),
                     middle(store, Contender.Run::p50),
                     middle(store, Contender.Run::p99),
                     middle(store, Contender.Run::servers),
@@ -72,7 +81,9 @@ public final class PeerBench {
         ratios(page, stores);
         Files.writeString(folder.resolve("peers.md"), page);
         List<String> names = stores.stream().map(PeerBench::title).toList();
-        List<Double> rates = stores.stream().map(store -> middle(store, Contender.Run::perSecond)).toList();
+        List<Double> rates = stores.stream()
+                .map(store -> middle(store, Contender.Run::perSecond))
+                .toList();
         Files.writeString(
                 folder.resolve("peers.svg"),
                 new BarChart("Half reads, 50 callers", "op/s", names, List.of("op/s"), List.of(rates)).svg());
@@ -81,7 +92,8 @@ public final class PeerBench {
 
     /** Of two runs that followed each other: what else the machine did changes less between them than from turn to turn. */
     private static void ratios(StringBuilder page, List<Contender> stores) {
-        page.append("\nHow many times as fast one store was as another in the same turn: median, and quartiles.\n\n| |");
+        page.append(
+                "\nHow many times as fast one store was as another in the same turn: median, and quartiles.\n\n| |");
         stores.forEach(each -> page.append(" than ").append(title(each)).append(" |"));
         page.append("\n|---|").append("---|".repeat(stores.size())).append('\n');
         for (Contender store : stores) {
@@ -95,7 +107,8 @@ public final class PeerBench {
 
     private static String ratio(Contender store, Contender other) {
         double[] ratios = IntStream.range(0, store.runs().size())
-                .mapToDouble(run -> store.runs().get(run).perSecond() / other.runs().get(run).perSecond())
+                .mapToDouble(run -> store.runs().get(run).perSecond()
+                        / other.runs().get(run).perSecond())
                 .sorted()
                 .toArray();
         return String.format(
