@@ -7,6 +7,7 @@ import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
 import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** One end of a stream. Every call of the listener is made on the link's event loop, none after {@code closed}. */
@@ -16,6 +17,7 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
 
     private final EventLoop eventLoop;
     private final Runnable readyTask = this::callReady;
+    private final AtomicInteger queuedCallbacks = new AtomicInteger();
     private Transport.@Nullable Listener<PeerFrame> listener;
     private boolean opened;
     private boolean ended;
@@ -83,13 +85,20 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
         }
     }
 
-    /** At once when this is the event loop, as it nearly always is. */
-    void onEventLoop(Runnable task) {
-        if (eventLoop.inEventLoop()) {
-            task.run();
-        } else {
-            onEventLoopLater(task);
+    /**
+     * Runs a gRPC callback on the event loop, inline if possible. While a call starts, gRPC delivers callbacks on the
+     * name resolver's thread; a later callback on the event loop must not overtake those.
+     */
+    void onEventLoop(Runnable callback) {
+        if (eventLoop.inEventLoop() && queuedCallbacks.get() == 0) {
+            callback.run();
+            return;
         }
+        queuedCallbacks.incrementAndGet();
+        onEventLoopLater(() -> {
+            queuedCallbacks.decrementAndGet();
+            callback.run();
+        });
     }
 
     void onEventLoopLater(Runnable task) {

@@ -2,15 +2,22 @@ package io.kvcluster.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
+import io.kvcluster.proto.peer.PeerServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +52,24 @@ class GrpcLinkTest {
             link.close("seen");
         });
         assertThat(seen).containsExactly("ready", "closed");
+    }
+
+    @Test
+    void aCallbackOnTheEventLoopDoesNotOvertakeOneFromAnotherThread() throws Exception {
+        try (EventLoops loops = new EventLoops("link", 1, ended::completeExceptionally)) {
+            EventLoop eventLoop = loops.current();
+            GrpcLink link = new AcceptedLink(new IdleCall(), eventLoop);
+            CompletableFuture<Void> queued = new CompletableFuture<>();
+            eventLoop.execute(() -> {
+                queued.join();
+                link.onEventLoop(() -> events.add("message"));
+                eventLoop.execute(() -> ended.complete(List.copyOf(events)));
+            });
+            link.onEventLoop(() -> events.add("headers"));
+            queued.complete(null);
+
+            assertThat(ended.get()).containsExactly("headers", "message");
+        }
     }
 
     /** What one end of a link hears from the turn on in which its first frame arrives. */
@@ -88,6 +113,30 @@ class GrpcLinkTest {
         public void closed(String why) {
             events.add("closed");
             ended.complete(List.copyOf(events));
+        }
+    }
+
+    private static final class IdleCall extends ServerCall<PeerFrame, PeerFrame> {
+        @Override
+        public void request(int messages) {}
+
+        @Override
+        public void sendHeaders(Metadata headers) {}
+
+        @Override
+        public void sendMessage(PeerFrame message) {}
+
+        @Override
+        public void close(Status status, Metadata trailers) {}
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+
+        @Override
+        public MethodDescriptor<PeerFrame, PeerFrame> getMethodDescriptor() {
+            return PeerServiceGrpc.getConnectMethod();
         }
     }
 
