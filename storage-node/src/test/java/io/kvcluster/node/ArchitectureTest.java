@@ -157,8 +157,26 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyStorageKnowsMapDb() {
-        onlyIn("org.mapdb..", "storage").check(NODE);
+    void onlyTheIndexImportsMapDb() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(packageOf("storage.index"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.mapdb..")
+                .check(NODE);
+    }
+
+    @Test
+    void theIndexDoesNotDependOnTheStore() {
+        DescribedPredicate<JavaClass> permitted = resideInAnyPackage(
+                packageOf("storage.index"), packageOf("storage.log"), packageOf("command"), packageOf("seams"));
+        noClasses()
+                .that()
+                .resideInAPackage(packageOf("storage.index"))
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.kvcluster..").and(DescribedPredicate.not(permitted)))
+                .check(NODE);
     }
 
     @Test

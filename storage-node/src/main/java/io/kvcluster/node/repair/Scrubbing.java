@@ -2,8 +2,8 @@ package io.kvcluster.node.repair;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Scrub;
+import io.kvcluster.node.storage.index.Row;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Optional;
@@ -111,7 +111,7 @@ final class Scrubbing {
     /** What is damaged was told to the store's listener, as whatever meets such records does, and is remembered by now. */
     private void scrubbed(PartitionRepair partition, Scrub.Slice slice) {
         long bytes = 0;
-        for (RecordStore.Row row : slice.whole()) {
+        for (Row row : slice.whole()) {
             bytes += row.at().length();
         }
         budget.moved(Math.toIntExact(bytes), setup.clock().nanos());

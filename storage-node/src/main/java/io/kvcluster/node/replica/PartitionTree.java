@@ -2,8 +2,8 @@ package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore;
-import io.kvcluster.node.storage.RecordStore.Row;
 import io.kvcluster.node.storage.RecordStore.Scan;
+import io.kvcluster.node.storage.index.Row;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.LinkedHashSet;

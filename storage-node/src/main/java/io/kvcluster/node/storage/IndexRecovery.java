@@ -8,6 +8,8 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.CleanMarker.IndexMark;
 import io.kvcluster.node.storage.PartitionRuns.SortedRun;
 import io.kvcluster.node.storage.RecoveryProgress.Phase;
+import io.kvcluster.node.storage.index.Index;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.RecoveredLog.Damage;

@@ -3,6 +3,7 @@ package io.kvcluster.node.storage;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Disk.DiskFile;
+import io.kvcluster.node.storage.index.IndexEntry;
 import io.kvcluster.node.storage.log.EntryVisitor;
 import io.kvcluster.node.storage.log.IndexedEntry;
 import io.kvcluster.node.storage.log.Location;

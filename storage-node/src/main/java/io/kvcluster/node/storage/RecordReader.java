@@ -2,6 +2,7 @@ package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
+import io.kvcluster.node.storage.index.Row;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.LogReader;
 import io.kvcluster.node.storage.log.StoredEntry;
@@ -24,7 +25,7 @@ final class RecordReader {
     }
 
     /** Compares with what the index says: the metadata of the record as it was written is the row's. */
-    ReadResult verify(int partition, RecordStore.Row row) {
+    ReadResult verify(int partition, Row row) {
         return switch (log.read(row.at())) {
             case StoredEntry entry -> {
                 ReadResult found = record(entry, partition, row.key());

@@ -3,6 +3,7 @@ package io.kvcluster.node.storage;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.storage.index.Row;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.List;
@@ -164,7 +165,4 @@ public interface RecordStore {
 
         record CannotSay(String why) implements Scan {}
     }
-
-    /** One key of a page. */
-    record Row(Key key, byte[] meta, Location at, long lsn) {}
 }

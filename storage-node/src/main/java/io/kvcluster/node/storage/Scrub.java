@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.storage.index.Row;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,7 +36,7 @@ public interface Scrub {
      * @param corrupt keys whose record is damaged
      * @param next where the next slice begins; empty when the partition is through
      */
-    record Slice(List<RecordStore.Row> whole, List<Key> corrupt, Optional<Key> next) implements Result {
+    record Slice(List<Row> whole, List<Key> corrupt, Optional<Key> next) implements Result {
         public Slice {
             whole = List.copyOf(whole);
             corrupt = List.copyOf(corrupt);

@@ -10,6 +10,7 @@ import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
 import io.kvcluster.node.storage.RecordStore.Scan;
+import io.kvcluster.node.storage.index.IndexEntry;
 import io.kvcluster.node.storage.log.Copies;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.Log;

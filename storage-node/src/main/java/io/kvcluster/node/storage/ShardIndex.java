@@ -4,8 +4,10 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.CleanMarker.IndexMark;
 import io.kvcluster.node.storage.PartitionRuns.SortedRun;
 import io.kvcluster.node.storage.RecordStore.Lookup;
-import io.kvcluster.node.storage.RecordStore.Row;
 import io.kvcluster.node.storage.RecordStore.Scan;
+import io.kvcluster.node.storage.index.Index;
+import io.kvcluster.node.storage.index.IndexEntry;
+import io.kvcluster.node.storage.index.Row;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Location;
 import java.io.IOException;
@@ -115,7 +117,8 @@ final class ShardIndex {
     }
 
     /** A record is durable. Returns where the index named one before; null for nowhere, and while the index is missing. */
-    @Nullable Location put(int partition, Key key, IndexEntry entry) {
+    @Nullable
+    Location put(int partition, Key key, IndexEntry entry) {
         if (state(partition) == State.REBUILDING) {
             return null;
         }

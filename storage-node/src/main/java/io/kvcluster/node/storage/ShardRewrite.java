@@ -2,6 +2,7 @@ package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore.Lookup;
+import io.kvcluster.node.storage.index.IndexEntry;
 import io.kvcluster.node.storage.log.Copies;
 import io.kvcluster.node.storage.log.StoredEntry;
 import java.util.ArrayList;

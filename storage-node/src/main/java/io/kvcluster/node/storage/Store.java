@@ -10,6 +10,7 @@ import io.kvcluster.node.storage.CleanMarker.IndexMark;
 import io.kvcluster.node.storage.StoreFiles.StoreFile;
 import io.kvcluster.node.storage.hints.HintLog;
 import io.kvcluster.node.storage.hints.Hints;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.Log;

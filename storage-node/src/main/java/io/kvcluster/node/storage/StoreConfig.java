@@ -1,6 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.storage.hints.HintBounds;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.CompactionBounds;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogConfig;
@@ -62,7 +63,7 @@ public record StoreConfig(
                 32_768,
                 64L << 20,
                 cacheBytes,
-                MapDbIndex.growthBytes(loops),
+                IndexFactory.mapDbGrowthBytes(loops),
                 2,
                 4_096,
                 HintBounds.USUAL,

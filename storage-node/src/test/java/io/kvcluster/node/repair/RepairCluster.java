@@ -22,10 +22,10 @@ import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimNetwork;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.seams.SimulatedDisk;
-import io.kvcluster.node.storage.IndexFactory;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.node.storage.hints.HintBounds;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.CompactionBounds;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.StoreException;
@@ -108,7 +108,8 @@ final class RepairCluster {
         private List<SimLoop> loops = List.of();
         private String storeId = "";
 
-        @Nullable NodeCore core;
+        @Nullable
+        NodeCore core;
 
         Machine(String name) {
             this.name = name;

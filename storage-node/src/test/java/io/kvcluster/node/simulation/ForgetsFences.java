@@ -3,6 +3,7 @@ package io.kvcluster.node.simulation;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordsAround;
+import io.kvcluster.node.storage.index.Row;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.KeyRecord;

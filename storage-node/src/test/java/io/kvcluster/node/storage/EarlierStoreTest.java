@@ -10,6 +10,7 @@ import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
 import io.kvcluster.node.storage.hints.HintBounds;
 import io.kvcluster.node.storage.hints.HintLog;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.CompactionBounds;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.StoreException;

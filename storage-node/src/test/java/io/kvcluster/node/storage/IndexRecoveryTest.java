@@ -7,6 +7,10 @@ import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
+import io.kvcluster.node.storage.index.Index;
+import io.kvcluster.node.storage.index.IndexEntry;
+import io.kvcluster.node.storage.index.IndexFactory;
+import io.kvcluster.node.storage.index.Row;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.IndexedEntry;
 import io.kvcluster.node.storage.log.Location;
@@ -68,7 +72,7 @@ class IndexRecoveryTest {
             } catch (IOException failed) {
                 throw new AssertionError(failed);
             }
-            Index index = new HeapIndex();
+            Index index = IndexFactory.heap().create("heap");
             kept.put(file, index);
             return new Fragile(index);
         }
@@ -79,7 +83,7 @@ class IndexRecoveryTest {
             if (openThrows) {
                 throw new IllegalStateException("header is damaged");
             }
-            return kept.getOrDefault(file, new HeapIndex());
+            return kept.getOrDefault(file, IndexFactory.heap().create("heap"));
         }
 
         private final class Fragile implements Index {
@@ -102,7 +106,7 @@ class IndexRecoveryTest {
             }
 
             @Override
-            public List<RecordStore.Row> page(int partition, Optional<Key> after, int limit) {
+            public List<Row> page(int partition, Optional<Key> after, int limit) {
                 call();
                 return index.page(partition, after, limit);
             }

@@ -6,6 +6,10 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
+import io.kvcluster.node.storage.index.Index;
+import io.kvcluster.node.storage.index.IndexEntry;
+import io.kvcluster.node.storage.index.IndexFactory;
+import io.kvcluster.node.storage.index.Row;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.StoreException;
@@ -47,7 +51,7 @@ class IndexSpaceTest {
     }
 
     private final class InFile implements Index {
-        private final Index index = new HeapIndex();
+        private final Index index = IndexFactory.heap().create("heap");
         private final Disk.DiskFile file;
         private int puts;
 
@@ -84,7 +88,7 @@ class IndexSpaceTest {
         }
 
         @Override
-        public List<RecordStore.Row> page(int partition, Optional<Key> after, int limit) {
+        public List<Row> page(int partition, Optional<Key> after, int limit) {
             return index.page(partition, after, limit);
         }
 
@@ -171,7 +175,7 @@ class IndexSpaceTest {
     void theReserveIsForTheGrowthOfAllLoops() {
         for (int loops = 1; loops <= 64; loops++) {
             StoreConfig config = StoreConfig.of(64, new Durability.Fsync(), 1, loops);
-            assertThat(config.indexReserveBytes()).isGreaterThanOrEqualTo(MapDbIndex.growthBytes(loops));
+            assertThat(config.indexReserveBytes()).isGreaterThanOrEqualTo(IndexFactory.mapDbGrowthBytes(loops));
         }
         assertThat(StoreConfig.of(64, new Durability.Fsync(), 1, 8).log().reserveBytes())
                 .isEqualTo(3 * (64L << 20));

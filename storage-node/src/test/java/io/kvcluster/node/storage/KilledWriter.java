@@ -6,6 +6,7 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.hints.HintBounds;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.CompactionBounds;
 import io.kvcluster.node.storage.log.Durability;
 import java.io.PrintStream;

@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.Durability;
 import java.io.IOException;
 import java.nio.file.Files;

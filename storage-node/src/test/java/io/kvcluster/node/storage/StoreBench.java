@@ -5,6 +5,7 @@ import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.CompactionReport;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogReport.Distribution;

@@ -9,6 +9,7 @@ import io.kvcluster.node.seams.PowerCut;
 import io.kvcluster.node.seams.ProcessHalted;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogFiles;
 import io.kvcluster.node.storage.log.StoreException;

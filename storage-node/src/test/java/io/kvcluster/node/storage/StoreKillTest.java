@@ -7,6 +7,7 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SystemEnvironment;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
+import io.kvcluster.node.storage.index.IndexFactory;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;

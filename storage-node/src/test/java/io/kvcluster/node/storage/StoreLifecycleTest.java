@@ -11,6 +11,7 @@ import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.StoreFiles.IncarnationFile;
 import io.kvcluster.node.storage.StoreFiles.StoreFile;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogFiles;
 import io.kvcluster.node.storage.log.SmallFile;

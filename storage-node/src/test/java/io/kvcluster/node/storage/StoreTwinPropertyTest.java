@@ -7,6 +7,7 @@ import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
+import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.kvcluster.node.storage;
+package io.kvcluster.node.storage.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

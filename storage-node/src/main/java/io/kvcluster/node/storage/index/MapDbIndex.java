@@ -1,4 +1,4 @@
-package io.kvcluster.node.storage;
+package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.seams.FileDisk;
@@ -103,18 +103,18 @@ final class MapDbIndex implements Index {
     }
 
     @Override
-    public List<RecordStore.Row> page(int partition, Optional<Key> after, int limit) {
+    public List<Row> page(int partition, Optional<Key> after, int limit) {
         return guarded(() -> readPage(partition, after, limit));
     }
 
-    private List<RecordStore.Row> readPage(int partition, Optional<Key> after, int limit) {
+    private List<Row> readPage(int partition, Optional<Key> after, int limit) {
         byte[] low = after.map(Key::bytes).orElse(null);
         Iterator<Map.Entry<byte[], byte[]>> rest = of(partition).entryIterator(low, false, null, false);
-        List<RecordStore.Row> rows = new ArrayList<>();
+        List<Row> rows = new ArrayList<>();
         while (rows.size() < limit && rest.hasNext()) {
             Map.Entry<byte[], byte[]> each = rest.next();
             IndexEntry entry = IndexEntry.decode(each.getValue());
-            rows.add(new RecordStore.Row(Key.of(each.getKey()), entry.meta(), entry.at(), entry.lsn()));
+            rows.add(new Row(Key.of(each.getKey()), entry.meta(), entry.at(), entry.lsn()));
         }
         return rows;
     }

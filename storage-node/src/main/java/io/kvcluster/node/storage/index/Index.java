@@ -1,4 +1,4 @@
-package io.kvcluster.node.storage;
+package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.log.Location;
@@ -11,14 +11,16 @@ import org.jspecify.annotations.Nullable;
  * Key to entry, sorted, for the partitions of one loop, which alone calls it. It is a cache of the log: any
  * {@link RuntimeException} from it means that it is thrown away and rebuilt.
  */
-interface Index {
-    @Nullable IndexEntry get(int partition, Key key);
+public interface Index {
+    @Nullable
+    IndexEntry get(int partition, Key key);
 
     /** Returns where the record lay until now. */
-    @Nullable Location put(int partition, Key key, IndexEntry entry);
+    @Nullable
+    Location put(int partition, Key key, IndexEntry entry);
 
     /** Up to {@code limit} entries with keys greater than {@code after}, in key order. */
-    List<RecordStore.Row> page(int partition, Optional<Key> after, int limit);
+    List<Row> page(int partition, Optional<Key> after, int limit);
 
     void remove(int partition, Key key);
 

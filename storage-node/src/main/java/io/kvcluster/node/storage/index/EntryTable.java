@@ -1,4 +1,4 @@
-package io.kvcluster.node.storage;
+package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.log.Invariant;

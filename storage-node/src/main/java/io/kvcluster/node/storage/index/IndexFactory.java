@@ -1,4 +1,4 @@
-package io.kvcluster.node.storage;
+package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.seams.FileDisk;
 import java.util.Set;
@@ -18,6 +18,11 @@ public interface IndexFactory {
     /** Of a store with one loop. */
     static IndexFactory mapDb(FileDisk disk, long heapBytes) {
         return mapDb(disk, heapBytes, 1);
+    }
+
+    /** Returns the disk space that the next growth of the MapDB files of all core loops may need. */
+    static long mapDbGrowthBytes(int loops) {
+        return MapDbIndex.growthBytes(loops);
     }
 
     /** On the heap: rebuilt at each start. For the simulation, and as the naive twin. */

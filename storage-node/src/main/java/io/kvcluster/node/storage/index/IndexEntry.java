@@ -1,11 +1,11 @@
-package io.kvcluster.node.storage;
+package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.storage.log.Location;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** What an index holds for a key. */
-record IndexEntry(long lsn, Location at, byte[] meta) {
+public record IndexEntry(long lsn, Location at, byte[] meta) {
     private static final int FIXED = 20;
 
     static @Nullable Location placeOf(@Nullable IndexEntry entry) {

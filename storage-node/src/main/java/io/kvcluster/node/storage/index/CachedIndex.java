@@ -1,4 +1,4 @@
-package io.kvcluster.node.storage;
+package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.log.Location;
@@ -97,7 +97,7 @@ final class CachedIndex implements Index {
     }
 
     @Override
-    public List<RecordStore.Row> page(int partition, Optional<Key> after, int limit) {
+    public List<Row> page(int partition, Optional<Key> after, int limit) {
         for (Iterator<Integer> all = changed.iterator(); all.hasNext(); ) {
             int row = all.next();
             if (entries.isChanged(row) && entries.partition(row) == partition) {

@@ -1,4 +1,4 @@
-package io.kvcluster.node.storage;
+package io.kvcluster.node.storage.index;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.log.Location;
@@ -32,17 +32,17 @@ final class HeapIndex implements Index {
     }
 
     @Override
-    public List<RecordStore.Row> page(int partition, Optional<Key> after, int limit) {
+    public List<Row> page(int partition, Optional<Key> after, int limit) {
         NavigableMap<Key, IndexEntry> rest = after.<NavigableMap<Key, IndexEntry>>map(
                         key -> of(partition).tailMap(key, false))
                 .orElse(of(partition));
-        List<RecordStore.Row> rows = new ArrayList<>();
+        List<Row> rows = new ArrayList<>();
         for (Map.Entry<Key, IndexEntry> each : rest.entrySet()) {
             if (rows.size() == limit) {
                 break;
             }
             IndexEntry entry = each.getValue();
-            rows.add(new RecordStore.Row(each.getKey(), entry.meta(), entry.at(), entry.lsn()));
+            rows.add(new Row(each.getKey(), entry.meta(), entry.at(), entry.lsn()));
         }
         return rows;
     }
