@@ -33,14 +33,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The table of rooms in ARCHITECTURE.md, as rules. A room that is not in the table fails, so that the table stays whole. */
+/** Enforces the package table in ARCHITECTURE.md. A top-level package that is missing from the table fails the test. */
 class ArchitectureTest {
     private static final String ROOT = "io.kvcluster.node";
     private static final JavaClasses NODE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages(ROOT);
 
-    /** Room -> what it may import of ours, besides itself and seams. "ring" and "proto" are the modules, "node" is the root. */
+    /**
+     * The project packages that each package may import, in addition to itself and seams. An entry includes its
+     * subpackages, so "peer" covers peer.clock and "storage" covers storage.index. "ring", "proto", "raft" and "spi"
+     * are other modules, and "node" is the root package.
+     */
     private static final Map<String, Set<String>> MAY_IMPORT = new TreeMap<>(Map.ofEntries(
             Map.entry("seams", Set.of()),
             Map.entry("command", Set.of()),
@@ -75,26 +79,26 @@ class ArchitectureTest {
             Map.entry("telemetry", Set.of("command", "resolver", "coordinator", "replica", "repair")),
             Map.entry("training", Set.of("node", "telemetry", "ring", "proto"))));
 
-    static List<String> rooms() {
+    static List<String> packages() {
         return new ArrayList<>(MAY_IMPORT.keySet());
     }
 
     @ParameterizedTest
-    @MethodSource("rooms")
-    void aRoomImportsOnlyWhatTheTableAllows(String room) {
-        Set<String> allowed = new TreeSet<>(MAY_IMPORT.get(room));
-        allowed.add(room);
+    @MethodSource("packages")
+    void packageImportsOnlyAllowedPackages(String name) {
+        Set<String> allowed = new TreeSet<>(MAY_IMPORT.get(name));
+        allowed.add(name);
         allowed.add("seams");
         DescribedPredicate<JavaClass> ours = resideInAnyPackage("io.kvcluster..");
         DescribedPredicate<JavaClass> permitted = resideInAnyPackage(
                 allowed.stream().map(ArchitectureTest::packageOf).toArray(String[]::new));
         noClasses()
                 .that()
-                .resideInAPackage(packageOf(room))
+                .resideInAPackage(packageOf(name))
                 .should()
                 .dependOnClassesThat(ours.and(DescribedPredicate.not(permitted)))
                 .allowEmptyShould(true)
-                .as("room " + room + " imports only " + allowed)
+                .as("package " + name + " imports only " + allowed)
                 .check(NODE);
     }
 
@@ -110,7 +114,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyPackageIsARoomOfTheTableOrTheRoot() {
+    void everyTopLevelPackageIsInTheTable() {
         Set<String> found = new TreeSet<>();
         for (JavaClass type : NODE) {
             String name = type.getPackageName();
@@ -123,7 +127,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theLogKnowsNoneOfItsUsers() {
+    void logAndHintsDoNotDependOnTheStore() {
         noClasses()
                 .that()
                 .resideInAPackage(ROOT + ".storage.log..")
@@ -141,12 +145,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void roomsFormNoCycle() {
+    void packagesAreFreeOfCycles() {
         slices().matching(ROOT + ".(*)..").should().beFreeOfCycles().check(NODE);
     }
 
     @Test
-    void nothingButTheRootWires() {
+    void onlyTrainingDependsOnTheRootPackage() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(ROOT, packageOf("training"))
@@ -180,45 +184,45 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyPeerAdminRpcAndTheThreadsOfTheNetworkKnowGrpc() {
+    void onlyNetworkPackagesImportGrpc() {
         onlyIn("io.grpc..", "peer", "admin", "rpc", "seams", "training").check(NODE);
     }
 
     @Test
-    void onlyRpcKnowsHelidon() {
+    void onlyRpcImportsHelidon() {
         onlyIn("io.helidon..", "rpc").check(NODE);
     }
 
     @Test
-    void grpcAndHttpDoNotKnowEachOther() {
+    void grpcAndHttpDoNotDependOnEachOther() {
         slices().matching(ROOT + ".rpc.(*)..").should().notDependOnEachOther().check(NODE);
     }
 
     @Test
-    void onlyTelemetryKnowsOpenTelemetry() {
+    void onlyTelemetryImportsOpenTelemetry() {
         onlyIn("io.opentelemetry..", "telemetry").check(NODE);
     }
 
-    private static ArchRule onlyIn(String library, String... rooms) {
-        String[] packages = new String[rooms.length + 1];
-        for (int i = 0; i < rooms.length; i++) {
-            packages[i] = packageOf(rooms[i]);
+    private static ArchRule onlyIn(String library, String... names) {
+        String[] packages = new String[names.length + 1];
+        for (int i = 0; i < names.length; i++) {
+            packages[i] = packageOf(names[i]);
         }
-        packages[rooms.length] = ROOT;
+        packages[names.length] = ROOT;
         return noClasses()
                 .that()
                 .resideOutsideOfPackages(packages)
                 .should()
                 .dependOnClassesThat(resideInAPackage(library))
-                .as("only " + List.of(rooms) + " (and the root) import " + library);
+                .as("only " + List.of(names) + " (and the root) import " + library);
     }
 
     @Test
-    void timeAndChanceComeThroughTheSeams() {
-        timeAndChance().check(NODE);
+    void timeAndRandomnessComeFromTheEnvironment() {
+        timeAndRandomness().check(NODE);
     }
 
-    private static ArchRule timeAndChance() {
+    private static ArchRule timeAndRandomness() {
         return noClasses()
                 .that()
                 .resideOutsideOfPackages(ROOT, ROOT + ".seams..")
@@ -239,11 +243,11 @@ class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(Random.class, ThreadLocalRandom.class, java.security.SecureRandom.class)
-                .as("time and chance come through Environment");
+                .as("time and randomness come from Environment");
     }
 
     @Test
-    void filesComeThroughTheDisk() {
+    void fileAccessGoesThroughDisk() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(ROOT, ROOT + ".seams..", ROOT + ".storage..")
@@ -257,7 +261,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void domainCodeHasOneOwnerAndNoLocks() {
+    void domainCodeUsesNoLocks() {
         DescribedPredicate<JavaClass> locks = resideInAPackage("java.util.concurrent.locks")
                 .or(DescribedPredicate.describe(
                         "a concurrent map",
@@ -285,7 +289,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void noRoomIsADrawer() {
+    void packagesAndClassesHaveSpecificNames() {
         noClasses()
                 .should()
                 .resideInAnyPackage(
@@ -297,11 +301,11 @@ class ArchitectureTest {
                 .check(NODE);
     }
 
-    /** The rules bite: the test's own classes break them. */
+    /** Checks that a rule can fail, by applying it to a test class that violates it. */
     @Test
-    void aRuleThatIsBrokenFails() {
+    void violatedRuleFails() {
         JavaClasses offender = new ClassFileImporter().importClasses(io.kvcluster.node.peer.LooksAtTheClock.class);
-        assertThatThrownBy(() -> timeAndChance().check(offender))
+        assertThatThrownBy(() -> timeAndRandomness().check(offender))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("nanoTime");
     }

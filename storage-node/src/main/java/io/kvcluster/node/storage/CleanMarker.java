@@ -4,13 +4,15 @@ import io.kvcluster.node.storage.log.LogEnd;
 import java.util.List;
 
 /**
- * Says that the store was shut down in order: the log ends exactly here and the index files hold everything up to it. Written
- * last, removed durably before anything changes.
+ * The file that marks a graceful shutdown: the log ends exactly here, and the index files cover all of it. It is
+ * written last at shutdown and durably deleted at startup, before new writes.
  *
- * @param segment the active one, {@code end} the bytes of it that count
- * @param forgot what this actor stamped is no longer held here though others may have it (an append that had been taken was refused,
- *     a partition was dropped, or a damaged record was given up), so the next life needs an actor of its own
- * @param indexes one per loop; empty when the index does not outlive the process
+ * @param segment number of the active segment
+ * @param end number of valid bytes in the active segment
+ * @param forgot whether the store discarded a write that this actor timestamped and other stores may hold, so that the
+ *     next start needs a new incarnation. Causes are a queued append that was rejected, a dropped partition and a
+ *     discarded corrupt record
+ * @param indexes one per core loop; empty if the indexes are not persistent
  */
 record CleanMarker(
         long coveredLsn,
@@ -26,12 +28,15 @@ record CleanMarker(
         indexes = List.copyOf(indexes);
     }
 
-    /** Where the log ends. */
     LogEnd logEnd() {
         return new LogEnd(coveredLsn, segment, end, forgot);
     }
 
-    /** One loop's index file as it was closed. @param partitions what it holds */
+    /**
+     * The state of one core loop's index file when it was closed.
+     *
+     * @param partitions the partitions in the file, with their key counts
+     */
     record IndexMark(String file, long length, int crc, List<PartitionMark> partitions, List<SegmentBytes> liveBytes) {
         IndexMark {
             partitions = List.copyOf(partitions);

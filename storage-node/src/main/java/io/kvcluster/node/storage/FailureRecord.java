@@ -10,17 +10,22 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Remembers, across restarts, when the disk failed. The third time within an hour the store has failed for good. */
+/** Records disk failures across restarts. The third failure within an hour marks the store as permanently failed. */
 final class FailureRecord {
     static final String NAME = "failures";
     static final int ALLOWED = 2;
     static final long WINDOW_MILLIS = 3_600_000;
-    /** Exit code of a disk that fails: sysexits' EX_IOERR. */
+    /** Process exit code after a disk failure: EX_IOERR from sysexits. */
     static final int EXIT_IO = 74;
 
     private FailureRecord() {}
 
-    /** @param atMillis wall clock of recent failures. @param failed for good */
+    /**
+     * The contents of the file.
+     *
+     * @param atMillis wall-clock times of recent failures
+     * @param failed whether the store has failed permanently
+     */
     record Failures(List<Long> atMillis, boolean failed, String lastWhy) {
         static final Failures NONE = new Failures(List.of(), false, "");
 
@@ -28,7 +33,7 @@ final class FailureRecord {
             atMillis = List.copyOf(atMillis);
         }
 
-        /** Earlier releases took a full disk for one that fails. */
+        /** Ignores a failure caused by a full disk, which earlier releases recorded as a disk failure. */
         boolean failedForGood() {
             return failed && !lastWhy.contains(DiskFullException.class.getSimpleName());
         }
@@ -49,7 +54,7 @@ final class FailureRecord {
         SmallFile.write(disk, NAME, read(disk).with(nowMillis, why));
     }
 
-    /** The log is at its end: notes why for the next start, and ends the process, because it is unknown what is on the disk. */
+    /** Records a fatal log error for the next start and halts the process, because the state on disk is unknown. */
     static void halt(Environment environment, Durability durability, IOException failed) {
         Disk disk = environment.disk();
         boolean full = failed instanceof DiskFullException;
@@ -62,7 +67,7 @@ final class FailureRecord {
                 note(disk, environment.clock().wallMillis(), why);
             }
         } catch (IOException | StoreException alsoFailed) {
-            why += "; and it could not be noted: " + alsoFailed;
+            why += "; failed to record the failure: " + alsoFailed;
         }
         environment.halt(EXIT_IO, why);
     }

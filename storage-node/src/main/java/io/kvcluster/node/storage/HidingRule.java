@@ -4,13 +4,15 @@ import io.kvcluster.node.storage.log.SegmentSummary;
 import java.util.List;
 
 /**
- * <b>Must</b>: what hides something leaves the log only when no other segment holds what it hides, because a rebuild of the index
- * would bring that back. Decides this for the records of a segment that no index knows, from summaries of all other segments.
+ * Decides from the summaries of the other segments which unindexed records compaction must retain.
+ *
+ * <p><b>Must</b>: a record that shadows another stays in the log while any other segment holds the shadowed record. An
+ * index rebuild would otherwise resurrect it.
  */
 final class HidingRule implements Survivors {
     private final List<SegmentSummary> others;
 
-    /** @param others of every segment but the one that shall go, the active one included */
+    /** @param others summaries of all segments except the one under compaction, including the active one */
     HidingRule(List<SegmentSummary> others) {
         this.others = List.copyOf(others);
     }

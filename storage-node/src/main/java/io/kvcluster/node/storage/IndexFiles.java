@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/** The index files on disk: a file counts only while it is exactly what was closed in order. */
+/**
+ * File operations for the indexes. An index file is trusted only if its length and checksum match those recorded at
+ * graceful shutdown.
+ */
 final class IndexFiles {
     private static final int WINDOW = 1 << 20;
 
     private IndexFiles() {}
 
-    /** Makes the closed file durable and measures it. */
+    /** Syncs a closed index file and adds its length and checksum to the mark. */
     static IndexMark seal(Disk disk, IndexMark closed) throws IOException {
         try (DiskFile file = disk.open(closed.file())) {
             file.force();
@@ -45,7 +48,7 @@ final class IndexFiles {
         return (int) crc.getValue();
     }
 
-    /** Gives back the space of one that is not used any more, also while its memory is still mapped. */
+    /** Deletes an unused index file. Truncates it first, which frees the space even while the file is still mapped. */
     static void remove(Disk disk, String name) throws IOException {
         if (disk.exists(name)) {
             try (DiskFile file = disk.open(name)) {
@@ -55,7 +58,7 @@ final class IndexFiles {
         }
     }
 
-    /** Removes what neither a clean end nor this start made. */
+    /** Deletes every file in the index directory that the marks do not list. */
     static void removeAllBut(Disk disk, List<IndexMark> marks) throws IOException {
         Set<String> kept = Set.copyOf(marks.stream().map(IndexMark::file).toList());
         disk.makeDirectory(PartitionRuns.DIRECTORY);

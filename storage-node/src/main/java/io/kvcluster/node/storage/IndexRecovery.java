@@ -30,13 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each shard its index: the file of the last orderly end when it is exactly that file and opens in time, else one rebuilt
- * from the log. Its state is owned by the log's loop; workers read files, shards fill themselves:
+ * Provides each shard with its index. The file from the last graceful shutdown is reused if it is unchanged and opens
+ * in time; otherwise the index is rebuilt from the log. The log loop owns the state, workers read the files, and each
+ * shard loads its own index.
  * <ol>
- *   <li>open: checksum and trees on a thread of its own, with a limit, because a damaged tree may loop for ever;
- *   <li>collect, for all shards without an index at once: index files of segments, and scans where there is none, dealt to one run per partition;
- *   <li>what is missing in the log makes partitions suspect, on the disk, before any of them becomes available;
- *   <li>per shard, partition by partition: sort the run, pump it into the index, become available.
+ * <li>Verify and open each file on its own thread, with a timeout, because a damaged tree may loop forever.
+ * <li>For all shards without an index, read the log in one pass and distribute its entries to one run per partition.
+ * Segment index files are used where they exist.
+ * <li>If log entries are missing, durably mark the partitions as suspect before any of them becomes available.
+ * <li>Partition by partition, sort the run, load it into the index and make the partition available.
  * </ol>
  */
 final class IndexRecovery {
@@ -46,7 +48,11 @@ final class IndexRecovery {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** What it works with. {@code owner} is the log's loop. */
+    /**
+     * Dependencies of the recovery.
+     *
+     * @param owner the log loop
+     */
     record Ties(
             StoreConfig config,
             Environment environment,
@@ -63,7 +69,7 @@ final class IndexRecovery {
     private final Worker opener;
     private final Worker worker;
 
-    // Owned by the log's loop.
+    // Owned by the log loop.
     private final Set<Shard> waiting = new LinkedHashSet<>();
     private final Map<Integer, Boolean> opening = new HashMap<>();
     private boolean rebuilding;
@@ -73,7 +79,7 @@ final class IndexRecovery {
     private long partitionsDone;
     private long partitionsWanted;
 
-    /** Written by several threads; two at once report twice. */
+    /** Time of the last progress report. Written by several threads; a race only duplicates a report. */
     private volatile long progressAt;
 
     IndexRecovery(Ties ties, int shards) {
@@ -84,7 +90,11 @@ final class IndexRecovery {
         this.worker = ties.environment.newWorker("index-rebuild", 1, 2 * shards + 2);
     }
 
-    /** On the log's loop. @param marks one per shard, or none */
+    /**
+     * Opens or rebuilds all indexes. Call on the log loop.
+     *
+     * @param marks one per shard, or empty
+     */
     void start(List<Shard> shards, List<IndexMark> marks) {
         if (marks.size() != shards.size()) {
             rebuild(shards);
@@ -95,7 +105,10 @@ final class IndexRecovery {
         }
     }
 
-    /** Of closed indexes, those of all shards or none: without one of them the others are rebuilt too. Blocks. */
+    /**
+     * Syncs the closed index files and returns their marks. Returns an empty list if any shard has no mark, so that all
+     * indexes are rebuilt. Blocks.
+     */
     List<IndexMark> seal(List<Optional<IndexMark>> closed) throws IOException {
         List<IndexMark> sealed = new ArrayList<>();
         if (ties.factory.outlivesTheProcess() && closed.stream().allMatch(Optional::isPresent)) {
@@ -112,18 +125,18 @@ final class IndexRecovery {
     private void open(Shard shard, IndexMark mark) {
         opening.put(shard.number(), true);
         boolean accepted = opener.offer(() -> openNow(shard, mark));
-        Invariant.check(accepted, "each shard opens one index");
+        Invariant.check(accepted, "the index-open worker must accept one task per shard");
         ties.owner.after(
                 OPEN_LIMIT_NANOS + NANOS_PER_BYTE * mark.length(),
                 () -> opened(shard, mark, () -> {
-                    throw new IllegalStateException("opening took longer than its limit");
+                    throw new IllegalStateException("timed out opening the index file");
                 }));
     }
 
     private void openNow(Shard shard, IndexMark mark) {
         try {
             if (!IndexFiles.fits(disk, mark)) {
-                throw new IOException(mark.file() + " is not the file that was closed");
+                throw new IOException(mark.file() + " is missing or has changed since it was closed");
             }
             Index index = ties.factory.open(mark.file(), shard.partitions());
             ties.owner.post(() -> opened(shard, mark, () -> index));
@@ -134,7 +147,7 @@ final class IndexRecovery {
         }
     }
 
-    /** The first that comes, the index or the limit, counts. */
+    /** Handles the opened index or the timeout, whichever arrives first. */
     private void opened(Shard shard, IndexMark mark, Supplier<Index> result) {
         if (opening.remove(shard.number()) == null) {
             return;
@@ -143,7 +156,7 @@ final class IndexRecovery {
             Index index = result.get();
             shard.loop().post(() -> shard.index().adopt(mark.file(), index, mark));
         } catch (IllegalStateException broken) {
-            log.warn("The index of loop {} is rebuilt: {}", shard.number(), broken.getMessage());
+            log.warn("Rebuilding the index of loop {}: {}", shard.number(), broken.getMessage());
             waiting.add(shard);
         }
         if (opening.isEmpty()) {
@@ -153,13 +166,16 @@ final class IndexRecovery {
 
     // --- rebuild ---
 
-    /** Any of them; on the log's loop. What their partitions appended has ended. */
+    /** Schedules a rebuild for the shards, which must have no appends in flight. Call on the log loop. */
     void rebuild(List<Shard> shards) {
         waiting.addAll(shards);
         next();
     }
 
-    /** How many began; on the log's loop. A rebuild reads segments and may bring back what was forgotten. */
+    /**
+     * Returns the number of rebuilds started. A rebuild may restore records that were removed from the index. Call on
+     * the log loop.
+     */
     long rebuilds() {
         return rebuilds;
     }
@@ -186,7 +202,7 @@ final class IndexRecovery {
 
     private void offer(Runnable task) {
         boolean accepted = worker.offer(task);
-        Invariant.check(accepted, "a rebuild has one task per shard at most");
+        Invariant.check(accepted, "an index rebuild must have at most one task per shard");
     }
 
     private void collect(List<Shard> shards, Log.View view) {
@@ -202,7 +218,7 @@ final class IndexRecovery {
             }
             ties.owner.post(() -> ties.suspects.add(damages, () -> fill(shards, runs)));
         } catch (IOException failed) {
-            log.error("The log could not be read for a rebuild of the index; trying again", failed);
+            log.error("Failed to read the log for an index rebuild; retrying", failed);
             runs.abandon();
             ties.owner.post(() -> ties.owner.after(RETRY_NANOS, () -> {
                 rebuilding = false;
@@ -266,7 +282,10 @@ final class IndexRecovery {
                                         next.run();
                                     })));
         } catch (IOException failed) {
-            log.error("The run of partition {} could not be read", partition, failed);
+            log.error(
+                    "Failed to read the temporary sort file of partition {} during an index rebuild",
+                    partition,
+                    failed);
             shard.loop().post(() -> shard.index().discard(new IllegalStateException(failed)));
             ties.owner.post(next);
         }

@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small file that is replaced whole whenever what it says changes. A caller that waits for a change goes on when it is on the disk, and not
- * before: a disk that refuses is asked again. What changes while a write is under way goes into the next. The log's loop owns it; the
- * disk is written by a worker.
+ * Keeps a {@link SmallFile} in sync with in-memory state. Owned by the log loop; a worker writes the file.
+ *
+ * <p>A callback runs only after its change is durable. Failed writes are retried. Changes made during a write go into
+ * the next write.
  */
 final class KeptFile<T> {
     private static final Logger log = LoggerFactory.getLogger(KeptFile.class);
@@ -35,8 +36,8 @@ final class KeptFile<T> {
     private volatile boolean saved = true;
 
     /**
-     * @param contents what is to be saved now; immutable
-     * @param written hears what the disk has, before the callers that waited for it
+     * @param contents supplies an immutable snapshot of the state to save
+     * @param written receives each snapshot once it is durable, before the waiting callbacks run
      */
     KeptFile(String name, Disk disk, Loop loop, Worker worker, Supplier<T> contents, Consumer<T> written) {
         this.name = name;
@@ -52,12 +53,12 @@ final class KeptFile<T> {
         whenFull = task;
     }
 
-    /** The disk has all that was to be saved. Any thread. */
+    /** Returns true if no save is pending. Thread-safe. */
     boolean saved() {
         return saved;
     }
 
-    /** Saves what the contents are now, or later ones; then runs {@code then}. On the loop, both. */
+    /** Saves the current or a later state, then runs {@code then}. Both run on the log loop. */
     void save(Runnable then) {
         saved = false;
         waiting.add(then);
@@ -81,7 +82,10 @@ final class KeptFile<T> {
             SmallFile.write(disk, name, now);
             loop.post(() -> written(now, saving));
         } catch (IOException failed) {
-            log.warn("File {} could not be saved, and what depends on it waits; trying again", name, failed);
+            log.warn(
+                    "Failed to save file {}; retrying, and operations that depend on it are blocked until then",
+                    name,
+                    failed);
             loop.post(() -> {
                 if (failed instanceof DiskFullException) {
                     whenFull.run();

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sorts the log's entries by partition and key within bounded memory: entries are dealt to one run per partition, kept in memory
- * up to a share of the budget and beyond that in a file; a run is loaded and sorted when its partition's turn comes.
+ * Sorts log entries by partition and key in bounded memory, for an index rebuild. Entries are distributed to one run
+ * per partition. A run spills to a file when it exceeds its share of the memory budget, and is loaded and sorted when
+ * its partition is needed.
  */
 final class PartitionRuns implements EntryVisitor {
     private static final Logger log = LoggerFactory.getLogger(PartitionRuns.class);
@@ -43,7 +44,10 @@ final class PartitionRuns implements EntryVisitor {
     private final Map<Integer, Long> droppedBefore = new HashMap<>();
     private long items;
 
-    /** @param wanted the partitions to collect. @param partitions how many may come */
+    /**
+     * @param wanted selects the partitions to collect
+     * @param partitions total number of partitions
+     */
     PartitionRuns(Disk disk, IntPredicate wanted, int partitions) {
         this.disk = disk;
         this.wanted = wanted;
@@ -111,7 +115,7 @@ final class PartitionRuns implements EntryVisitor {
         return String.format(Locale.ROOT, "%s/%04x%s", DIRECTORY, partition, SUFFIX);
     }
 
-    /** Gives back what was not taken. */
+    /** Discards the remaining runs and deletes their files. */
     void abandon() {
         for (Map.Entry<Integer, Run> each : runs.entrySet()) {
             DiskFile file = each.getValue().file;
@@ -120,14 +124,17 @@ final class PartitionRuns implements EntryVisitor {
                     file.close();
                     disk.delete(name(each.getKey()));
                 } catch (IOException failed) {
-                    log.warn("File {} takes space until the next start", name(each.getKey()), failed);
+                    log.warn(
+                            "Failed to delete file {}; it will be deleted at the next start",
+                            name(each.getKey()),
+                            failed);
                 }
             }
         }
         runs.clear();
     }
 
-    /** The partition's newest entry of each key, in key order; the run is forgotten. */
+    /** Removes the partition's run and returns it sorted. */
     SortedRun take(int partition) throws IOException {
         Run run = runs.remove(partition);
         long dropped = droppedBefore.getOrDefault(partition, 0L);
@@ -139,7 +146,7 @@ final class PartitionRuns implements EntryVisitor {
         if (file != null) {
             ByteBuffer into = ByteBuffer.wrap(bytes, 0, (int) run.fileBytes);
             if (file.read(into, 0) < run.fileBytes) {
-                throw new IOException(name(partition) + " is shorter than what was written to it");
+                throw new IOException(name(partition) + " is truncated");
             }
             file.close();
             disk.delete(name(partition));
@@ -149,8 +156,9 @@ final class PartitionRuns implements EntryVisitor {
     }
 
     /**
-     * Entries of one partition in key order; of each key the one with the greatest LSN, unless a drop hides it. Of two copies of
-     * one record the one in the later segment: compaction wrote it, and the other's segment may go.
+     * The entries of one partition in key order. Yields the entry with the highest LSN of each key, unless a partition
+     * drop shadows it. Of two copies of a record, the one in the later segment wins: compaction relocated it, and the
+     * earlier segment may be removed.
      */
     static final class SortedRun {
         private final byte[] bytes;
@@ -199,7 +207,7 @@ final class PartitionRuns implements EntryVisitor {
             return Arrays.compareUnsigned(bytes, keyA, keyA + keyBytes(view, a), bytes, keyB, keyB + keyBytes(view, b));
         }
 
-        /** Feeds up to {@code limit} keys. False when there are no more. */
+        /** Passes up to {@code limit} keys to the sink. Returns false when the run is exhausted. */
         boolean feed(int limit, Sink sink) {
             for (int fed = 0; next < starts.length && fed < limit; next++) {
                 int at = starts[next];
@@ -225,7 +233,6 @@ final class PartitionRuns implements EntryVisitor {
         }
     }
 
-    /** Takes the entries. */
     interface Sink {
         void accept(Key key, IndexEntry entry);
     }

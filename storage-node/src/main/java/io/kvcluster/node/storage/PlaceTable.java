@@ -4,14 +4,15 @@ import io.kvcluster.node.storage.log.Invariant;
 import java.util.Arrays;
 
 /**
- * Where the records of a cache lie in it, by their place in the log: an open-addressed table of plain numbers (linear probing,
- * deletion by shifting back; Knuth, TAOCP 6.4, algorithm R), so that the garbage collector has nothing to follow in it.
+ * A hash map from log location to position in the {@link RecordCache}. It uses primitive arrays, so that the garbage
+ * collector has no references to trace. Open addressing with linear probing and backward-shift deletion (Knuth, TAOCP
+ * 6.4, algorithm R).
  */
 final class PlaceTable {
     static final long ABSENT = -1;
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
-    /** 0 is free: no record lies at the start of a segment, where its header is. */
+    /** 0 marks a free slot. It is never a valid key, because a segment starts with its header. */
     private long[] keys = new long[64];
 
     private long[] values = new long[64];
@@ -23,7 +24,7 @@ final class PlaceTable {
     }
 
     void put(long key, long value) {
-        Invariant.check(key != 0 && value >= 0, "a place has a number, and so has what lies there");
+        Invariant.check(key != 0 && value >= 0, "the key must not be 0 and the value must not be negative");
         int at = find(key);
         if (keys[at] == 0) {
             if (2 * (size + 1) > keys.length) {
@@ -36,7 +37,7 @@ final class PlaceTable {
         values[at] = value;
     }
 
-    /** What the key had; {@link #ABSENT} for nothing. */
+    /** Returns the removed value, or {@link #ABSENT}. */
     long remove(long key) {
         int hole = find(key);
         if (keys[hole] != key) {
@@ -45,7 +46,7 @@ final class PlaceTable {
         long value = values[hole];
         int mask = keys.length - 1;
         for (int at = (hole + 1) & mask; keys[at] != 0; at = (at + 1) & mask) {
-            // an entry may move back unless that would bring it before the place where the search for it begins
+            // Shift the entry back, unless that would move it before its home slot.
             if (((at - home(keys[at])) & mask) >= ((at - hole) & mask)) {
                 keys[hole] = keys[at];
                 values[hole] = values[at];
@@ -61,7 +62,7 @@ final class PlaceTable {
         return size;
     }
 
-    /** Where the key is, or the free place where it would go: there always is one. */
+    /** Returns the key's slot, or the free slot where it belongs. The table is never full. */
     private int find(long key) {
         int mask = keys.length - 1;
         int at = home(key);

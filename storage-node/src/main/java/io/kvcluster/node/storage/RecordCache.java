@@ -7,17 +7,20 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies of records by where they lie in the log, in a fixed number of slabs that are filled in turn. A slab whose turn has come
- * again keeps the records that were used since, at most half of it, and drops the others: nearly the least recently used ones
- * (CLOCK, Corbató 1968, by the slab). A record that is replaced before long would die old as an object, and a node that is
- * overwritten would collect its old generation all the time; here nothing is given to the garbage collector (ADR 20). One owner.
+ * Caches records by log location in a fixed ring of byte slabs. Not thread-safe.
+ *
+ * <p>When a slab is reused, it keeps the records that were read since its last reuse, up to half its size, and evicts
+ * the rest. This approximates LRU (CLOCK per slab; Corbató 1968).
+ *
+ * <p>As separate objects, cached records would reach the old generation before being replaced, and an overwrite
+ * workload would cause constant old-generation collections. Slabs produce no garbage (ADR 20).
  */
 final class RecordCache {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final int SLABS = 8;
     private static final int MAX_SLAB_BYTES = 512 << 10;
-    /** Before each record: its place in the log (8), its length (4), whether it was used (1). */
+    /** Header of each record: log location (8 bytes), length (4), used flag (1). */
     private static final int HEAD_BYTES = 13;
 
     private static final int LENGTH_AT = 8;
@@ -30,7 +33,11 @@ final class RecordCache {
     private int current;
     private long bytes;
 
-    /** Slabs are made as they are needed. @param maxBytes of all records, with what they cost besides */
+    /**
+     * Slabs are allocated on demand.
+     *
+     * @param maxBytes capacity, including record headers
+     */
     RecordCache(long maxBytes) {
         int wanted = (int) Math.min(MAX_SLAB_BYTES, maxBytes / SLABS);
         this.slabBytes = wanted > HEAD_BYTES ? wanted : 0;
@@ -39,7 +46,7 @@ final class RecordCache {
         this.ends = new int[count];
     }
 
-    /** A copy. */
+    /** Returns a copy of the record, or null if it is not cached. */
     byte @Nullable [] getIfPresent(Location at) {
         long position = places.get(key(at));
         if (position == PlaceTable.ABSENT) {
@@ -53,12 +60,12 @@ final class RecordCache {
         return record;
     }
 
-    /** Nothing happens when it is larger than a slab. */
+    /** Caches the record, unless it is larger than a slab. */
     void put(Location at, byte[] record) {
         put(at, record, false);
     }
 
-    /** The record at {@code to} takes the place of that at {@code from}, and counts as used if that was. */
+    /** Replaces the record at {@code from} with the one at {@code to}, which inherits its used flag. */
     void replace(Location from, Location to, byte[] record) {
         put(to, record, drop(from));
     }
@@ -67,7 +74,7 @@ final class RecordCache {
         drop(at);
     }
 
-    /** Of all records, with what they cost besides. */
+    /** Returns the size of the cached records, including their headers. */
     long bytes() {
         return bytes;
     }
@@ -93,7 +100,7 @@ final class RecordCache {
         places.put(key(at), (long) current * slabBytes + start);
     }
 
-    /** True when it was there and was used. */
+    /** Removes the record. Returns true if it was cached and its used flag was set. */
     private boolean drop(Location at) {
         long position = places.remove(key(at));
         if (position == PlaceTable.ABSENT) {
@@ -105,7 +112,7 @@ final class RecordCache {
         return slab[start + USED_AT] != 0;
     }
 
-    /** Moves what is kept to the front. */
+    /** Evicts records from the slab and moves the remaining ones to its start. */
     private void makeRoom(int number, int needed) {
         byte[] slab = slab(number);
         long base = (long) number * slabBytes;

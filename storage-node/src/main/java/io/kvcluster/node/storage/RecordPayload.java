@@ -24,7 +24,10 @@ final class RecordPayload {
         return entry.from().getInt(entry.payloadAt() + META_LENGTH_AT);
     }
 
-    /** False when software that is newer, or wrong, wrote it. The other methods need it to be true. */
+    /**
+     * Returns false if the lengths in the payload are inconsistent, which indicates a newer or faulty writer. The other
+     * methods require a well-formed payload.
+     */
     static boolean isWhole(StoredEntry entry) {
         return entry.payloadBytes() >= FIXED && metaLength(entry) >= 0 && valueLength(entry) >= 0;
     }
@@ -34,7 +37,7 @@ final class RecordPayload {
     }
 
     static byte[] keyBytes(StoredEntry entry) {
-        Invariant.check(isWhole(entry), "a record's parts fit into its payload");
+        Invariant.check(isWhole(entry), "a record's key and metadata must fit in its payload");
         return bytes(entry, FIXED, keyLength(entry));
     }
 
@@ -64,7 +67,7 @@ final class RecordPayload {
         return bytes;
     }
 
-    /** A record on its way into the log. */
+    /** The log entry that appends a record. */
     static final class Entry extends LogEntry {
         private final byte[] key;
         private final byte[] meta;
@@ -101,13 +104,13 @@ final class RecordPayload {
                     .put(record);
         }
 
-        /** A key that was taken from its replicas, or is its group's, answers for itself only when that is on the disk. */
+        /** The record of a fenced or Raft-owned key must be synced before it is acknowledged. */
         @Override
         protected boolean isForced() {
             return RecordCodec.hasOwner(meta);
         }
 
-        /** A delete always frees more than it takes. */
+        /** Lets a delete use the reserve, because it always frees more space than it uses. */
         @Override
         protected SpacePriority priority() {
             try {

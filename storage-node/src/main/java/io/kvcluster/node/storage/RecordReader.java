@@ -8,7 +8,9 @@ import io.kvcluster.node.storage.log.LogReader;
 import io.kvcluster.node.storage.log.StoredEntry;
 import java.util.Arrays;
 
-/** Reads a record back and believes it only when it is that partition's and key's. Any thread that may block. */
+/**
+ * Reads a record from the log and verifies that it belongs to the expected partition and key. Thread-safe; reads block.
+ */
 final class RecordReader {
     private final LogReader log;
 
@@ -24,14 +26,14 @@ final class RecordReader {
         };
     }
 
-    /** Compares with what the index says: the metadata of the record as it was written is the row's. */
+    /** Reads the record and also verifies that its LSN and metadata match the index row. */
     ReadResult verify(int partition, Row row) {
         return switch (log.read(row.at())) {
             case StoredEntry entry -> {
                 ReadResult found = record(entry, partition, row.key());
                 boolean same = found instanceof ReadResult.Corrupt
                         || (entry.lsn() == row.lsn() && Arrays.equals(RecordPayload.meta(entry), row.meta()));
-                yield same ? found : corrupt(row.at(), "the index says something else of it");
+                yield same ? found : corrupt(row.at(), "its LSN or metadata does not match the index");
             }
             case LogReader.Corrupt(String why) -> new ReadResult.Corrupt(why);
             case LogReader.Gone() -> new ReadResult.Gone();
@@ -40,13 +42,13 @@ final class RecordReader {
 
     private static ReadResult record(StoredEntry entry, int partition, Key key) {
         if (entry.type() != RecordType.RECORD || entry.partition() != partition) {
-            return corrupt(entry.at(), "another record lies there");
+            return corrupt(entry.at(), "the entry has an unexpected type or partition");
         }
         if (!RecordPayload.isWhole(entry)) {
-            return corrupt(entry.at(), "its parts do not fit into it");
+            return corrupt(entry.at(), "its key and metadata lengths exceed the payload");
         }
         if (!RecordPayload.hasKey(entry, key)) {
-            return corrupt(entry.at(), "another key lies there");
+            return corrupt(entry.at(), "the entry belongs to another key");
         }
         return new ReadResult.Bytes(RecordPayload.record(entry));
     }

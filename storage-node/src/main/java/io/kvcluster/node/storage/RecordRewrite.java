@@ -13,19 +13,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The records of one segment that leaves the log: shards judge which are live, {@link HidingRule} which others have to stay. */
+/**
+ * Compacts the records of one segment. The shards decide which records are live, and {@link HidingRule} decides which
+ * of the others to retain.
+ */
 final class RecordRewrite implements SegmentRewrite {
     private final Shard[] shards;
     private final Loop logLoop;
     private final IndexRecovery indexes;
     private final long rebuildsBefore;
     private final Survivors.Factory rule;
-    /** Records that no index knows. */
+    /** Records whose keys are in no index. */
     private final Unknown unknown = new Unknown();
 
     private final List<Drop> drops = new ArrayList<>();
 
-    /** @param lsn under which it was first written. @param offset in the segment */
+    /** A partition drop, with its original LSN and its offset in the segment. */
     private record Drop(int partition, long lsn, int offset) {}
 
     RecordRewrite(Shard[] shards, Loop logLoop, IndexRecovery indexes, Survivors.Factory rule) {
@@ -91,13 +94,13 @@ final class RecordRewrite implements SegmentRewrite {
         return offsets;
     }
 
-    /** An index that was built meanwhile may name what was forgotten. */
+    /** An index that was rebuilt during the round may again reference records that were treated as dead. */
     @Override
     public boolean isOutdated() {
         return indexes.busy() || indexes.rebuilds() != rebuildsBefore;
     }
 
-    /** Hash of the key, partition, LSN and offset of each, in 24 bytes. */
+    /** A list of key hash, partition, LSN and offset, packed into 24 bytes per record. */
     private static final class Unknown {
         private static final int WORDS = 3;
         private long[] words = new long[WORDS * 64];

@@ -11,32 +11,36 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The records of one node. Every method is called on the loop that owns the partition (p mod number of loops), and callbacks
- * run on that loop, once each, possibly before the method returns. Byte arrays are handed over: nobody changes them afterwards.
+ * The records of one node.
  *
- * <p>What {@link #lookup} and {@link #scan} show is durable (Periodic durability: written). An append that is not finished is
- * not shown; a caller that must see pending writes keeps them until their callback.
+ * <p>Unless stated otherwise, call each method on the loop that owns the partition (partition mod number of loops).
+ * Callbacks run once on that loop, possibly before the method returns. Byte arrays are not copied and must not be
+ * modified afterwards.
+ *
+ * <p>{@link #lookup} and {@link #scan} return only durable data (with Periodic durability: written data). A caller that
+ * must see pending appends has to track them until their callbacks run.
  */
 public interface RecordStore {
-    /** The durable state of the key, from the index alone. */
+    /** Returns the durable state of the key, using only the index. */
     Lookup lookup(int partition, Key key);
 
     /**
-     * What {@link #lookup} or {@link #scan} showed of the partition cannot have been appended: its index is damaged. It is discarded and
-     * built anew from the log; until then the partition is not available.
+     * Reports that {@link #lookup} or {@link #scan} returned impossible data. The index is discarded and rebuilt from
+     * the log, and the partition is unavailable until then.
      */
     void indexDamaged(int partition, RuntimeException how);
 
-    /** The record's bytes, from the cache (then at once) or from the log with its checksum verified. */
+    /** Reads a record from the cache, completing immediately, or from the log, verifying its checksum. */
     void read(int partition, Key key, Location at, Consumer<ReadResult> done);
 
     /**
-     * Replaces the key's record. {@code done} hears Durable after the fsync that covers it and after the index holds it;
-     * Refused means that nothing was written. Appends of one partition are finished in the order in which they were given.
+     * Replaces the key's record. Appends to one partition complete in submission order.
      *
-     * @param meta what {@link #lookup} shall answer, at most {@link StoreConfig#MAX_META_BYTES}
-     * @param hlc the largest stamp in the record
-     * @param priority whether a full disk still accepts it
+     * @param meta the metadata that {@link #lookup} will return, at most {@link StoreConfig#MAX_META_BYTES}
+     * @param hlc the highest HLC timestamp in the record
+     * @param priority whether a full disk still accepts the record
+     * @param done receives {@link AppendResult.Durable} after the fsync and the index update, or {@link
+     *     AppendResult.Refused} if nothing was written
      */
     void append(
             int partition,
@@ -53,50 +57,65 @@ public interface RecordStore {
     }
 
     /**
-     * A version that this store's actor stamped is no longer held here though others may have it: the next life takes another actor,
-     * after an orderly end too (ADR 18). Any loop.
+     * Records that this store has discarded a version that its actor timestamped and other stores may hold. The next
+     * start uses a new incarnation, even after a graceful shutdown (ADR 18). Callable on any loop.
      */
     void forgetsStamps();
 
-    /** Forgets all records of the partition that were appended before, durably. */
+    /** Durably removes all records that were appended to the partition before this call. */
     void dropPartition(int partition, Consumer<AppendResult> done);
 
     /**
-     * Takes the key out of the index if its record still lies at {@code at}: a collected tombstone or expired version. True
-     * when it was taken out; false, and nothing happens, when a newer record replaced it, compaction moved it, or the partition
-     * is not available. Not durable by itself: a rebuild of the index may bring that record back, never one that it hides,
-     * because the record stays in the log as long as any segment holds an older one of its key.
+     * Removes a collected tombstone or expired version from the index, if the key's record is still at {@code at}.
+     *
+     * <p>The removal is not durable: an index rebuild may restore the record. It never restores an older record of the
+     * key, because this record stays in the log while any segment holds an older one.
+     *
+     * @return false, without effect, if the record was replaced or relocated, or the partition is unavailable
      */
     boolean forget(int partition, Key key, Location at);
 
     /**
-     * The stamp up to which everything in the partition was exchanged between all its replicas; 0 at first. What this shows is
-     * durable. Any thread.
+     * Returns the durable watermark: the HLC timestamp up to which all replicas of the partition have been repaired
+     * with each other. Initially 0. Thread-safe.
      */
     long repairedUpTo(int partition);
 
     /**
-     * Raises {@link #repairedUpTo} durably, then runs {@code durable} on {@code caller}. A lower stamp than what is held changes
-     * nothing and counts as done: the watermark never goes back, also not when the partition is dropped. It waits while the disk
-     * cannot be written. Any loop.
+     * Durably raises {@link #repairedUpTo}, then runs {@code durable} on {@code caller}. A lower timestamp succeeds
+     * without effect: the watermark never decreases, even if the partition is dropped. Waits while the disk is not
+     * writable. Callable on any loop.
      */
     void raiseRepairedUpTo(int partition, long hlc, Loop caller, Runnable durable);
 
-    /** The move for which this store last began to copy the partition, by {@code copyEpoch}; 0 for none. Any thread. */
+    /**
+     * Returns the {@code copyEpoch} of the last move for which this store started to copy the partition, or 0.
+     * Thread-safe.
+     */
     long copyBegun(int partition);
 
-    /** Remembers durably that the partition was emptied and is being copied for the move; then runs {@code durable} on {@code caller}. */
+    /**
+     * Durably records that the partition was emptied and is being copied for the move, then runs {@code durable} on
+     * {@code caller}.
+     */
     void beginCopy(int partition, long move, Loop caller, Runnable durable);
 
-    /** Rows in key order. @param after the last key of the page before; empty for the first page. @param limit 1..10,000 rows */
+    /**
+     * Returns a page of index rows in key order.
+     *
+     * @param after the last key of the previous page, or empty for the first page
+     * @param limit maximum number of rows, 1..10,000
+     */
     Scan scan(int partition, Optional<Key> after, int limit);
 
-    /** Keys that the index holds, tombstones included; 0 while the partition is not available. */
+    /** Returns the number of indexed keys, including tombstones, or 0 while the partition is unavailable. */
     long keys(int partition);
 
     /**
-     * <b>Must</b>: a suspect partition has lost records that nobody can name. It goes on to accept, merge and acknowledge
-     * writes, but answers reads, digests, version questions and copies with CANNOT_SAY, also when {@link #lookup} finds something.
+     * Returns true if the partition may have lost records whose keys are unknown.
+     *
+     * <p><b>Must</b>: a suspect partition still accepts, merges and acknowledges writes. It responds to reads, digests,
+     * version queries and copy requests with CANNOT_SAY, even if {@link #lookup} finds a record.
      */
     boolean suspect(int partition);
 
@@ -108,22 +127,26 @@ public interface RecordStore {
         return suspect(partition);
     }
 
-    /** Makes the partition suspect; {@code durable} runs on {@code caller}. */
+    /** Marks the partition as suspect, then runs {@code durable} on {@code caller}. */
     void distrust(int partition, Loop caller, Runnable durable);
 
-    /** Ends the suspicion after the partition was exchanged with enough replicas; {@code durable} runs on {@code caller}. */
+    /** Clears the suspect state after repair with enough replicas, then runs {@code durable} on {@code caller}. */
     void clearSuspicion(int partition, Loop caller, Runnable durable);
 
     /**
-     * Makes {@code upTo} the stamp that {@link #hlcFloor} will exceed after every later start, then runs {@code durable} on
-     * {@code caller}. No stamp above the reservation may be given before. It waits while the disk is full. Any loop.
+     * Durably ensures that {@link #hlcFloor} is at least {@code upTo} after any restart, then runs {@code durable} on
+     * {@code caller}. Until then, no timestamp above the previous reservation may be issued. Waits while the disk is
+     * full. Callable on any loop.
      */
     void reserveHlc(long upTo, Loop caller, Runnable durable);
 
-    /** No stamp at or below this may be given by this incarnation: the largest reservation or stamp found at start. Any thread. */
+    /**
+     * Returns the highest reservation or HLC timestamp found at startup. This incarnation may issue only higher
+     * timestamps. Thread-safe.
+     */
     long hlcFloor();
 
-    /** What the index knows of a key. */
+    /** The result of an index lookup. */
     sealed interface Lookup {
         record Found(byte[] meta, Location at, long lsn) implements Lookup {}
 
@@ -133,30 +156,30 @@ public interface RecordStore {
         record CannotSay(String why) implements Lookup {}
     }
 
-    /** The end of a read. */
+    /** The result of a read. */
     sealed interface ReadResult {
         record Bytes(byte[] record) implements ReadResult {}
 
-        /** The bytes on disk are not what was written. Never "not found": other replicas have the value. */
+        /** The record on disk is corrupt. Must not be treated as "not found", because other replicas have the value. */
         record Corrupt(String why) implements ReadResult {}
 
-        /** The record was replaced since the lookup and its place reused; look up again. */
+        /** Compaction removed the record's segment after the lookup. Repeat the lookup. */
         record Gone() implements ReadResult {}
 
-        /** Too many reads wait for the disk. */
+        /** The disk read queue is full. */
         record Overloaded() implements ReadResult {}
     }
 
-    /** The end of an append. */
+    /** The result of an append. */
     sealed interface AppendResult {
         record Durable(long lsn) implements AppendResult {}
 
         record Refused(Refusal why) implements AppendResult {}
     }
 
-    /** A page, or why there is none. */
+    /** The result of a scan. */
     sealed interface Scan {
-        /** {@code last} is true when no key follows. */
+        /** A page of rows. {@code last} is true if no key follows. */
         record Page(List<Row> rows, boolean last) implements Scan {
             public Page {
                 rows = List.copyOf(rows);

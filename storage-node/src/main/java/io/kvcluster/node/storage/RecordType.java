@@ -5,7 +5,7 @@ import io.kvcluster.node.storage.log.IndexedEntry;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.StoredEntry;
 
-/** What the records of partitions write into the log. */
+/** The log entry types for records. */
 enum RecordType implements EntryType {
     /** A key with all its siblings; see {@link RecordPayload}. */
     RECORD(2) {
@@ -20,7 +20,7 @@ enum RecordType implements EntryType {
                     RecordPayload.meta(entry));
         }
     },
-    /** Hides the partition's records with smaller LSNs. No payload. */
+    /** Shadows all records of the partition with lower LSNs. Has no payload. */
     PARTITION_DROPPED(5) {
         @Override
         public IndexedEntry index(StoredEntry entry) {

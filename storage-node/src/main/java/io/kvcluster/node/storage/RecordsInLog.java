@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the indexes of all shards say of the log to compaction. On the log's loop. */
+/** The log user for records: represents the indexes of all shards in compaction. Runs on the log loop. */
 final class RecordsInLog implements LogUser {
     private static final Logger log = LoggerFactory.getLogger(RecordsInLog.class);
     private static final int DAMAGED_AT_A_TIME = 1_000;
@@ -29,7 +29,7 @@ final class RecordsInLog implements LogUser {
     private final IndexRecovery indexes;
     private final Survivors.Factory rule;
 
-    /** @param rule of what has to stay though no index names it */
+    /** @param rule decides which unindexed records compaction retains */
     RecordsInLog(Log entries, Shard[] shards, IndexRecovery indexes, Survivors.Factory rule) {
         this.entries = entries;
         this.shards = shards;
@@ -71,14 +71,16 @@ final class RecordsInLog implements LogUser {
     }
 
     /**
-     * Names the records that lie there: the segment's index file knows the keys, the indexes know which of them are live. Each is told to the
-     * listener, so that it is repaired from peers; a repaired record lies elsewhere, and the segment can go. A worker that is busy finds them
-     * the next time.
+     * Reports the live records in the corrupt ranges to the listener, so that they are repaired from peers. The keys
+     * come from the segment index file. Repaired records have new locations, so the segment can then be removed. If the
+     * worker is busy, the next compaction attempt repeats the search.
      */
     @Override
     public void damaged(Sealed segment, List<int[]> ranges) {
         if (!entries.onCompaction(() -> findDamaged(segment, ranges))) {
-            log.debug("Damaged records of segment {} are looked for later", segment.number());
+            log.debug(
+                    "The compaction worker is busy; postponing the search for corrupt records in segment {}",
+                    segment.number());
         }
     }
 
@@ -91,7 +93,7 @@ final class RecordsInLog implements LogUser {
                 }
             });
         } catch (IOException failed) {
-            log.warn("Damaged records of segment {} cannot be named", segment.number(), failed);
+            log.warn("Failed to identify the corrupt records in segment {}", segment.number(), failed);
             return;
         }
         for (IndexedEntry each : found) {

@@ -1,15 +1,16 @@
 package io.kvcluster.node.storage;
 
 /**
- * What the start found.
+ * The outcome of recovery at startup.
  *
- * @param clean the store was shut down in order
- * @param tailRecords that were valid but not known durable; now they are
- * @param tailLost the unsynced tail had invalid bytes, which were cut: partitions may lack what peers have
- * @param damagedSegments with records that were durable and are not valid any more
- * @param suspectPartitions after this start
- * @param indexFound the index of the last end may be used if it opens; else it is rebuilt
- * @param millis the recovery of the log took
+ * @param clean whether the last shutdown was graceful
+ * @param tailRecords valid entries that were not known to be durable and have now been synced
+ * @param tailLost whether invalid bytes were discarded from the unsynced tail, so that peers may have writes that this
+ *     store lacks
+ * @param damagedSegments number of segments that lost durable entries
+ * @param suspectPartitions number of suspect partitions after recovery
+ * @param indexFound whether index files from the last shutdown exist; they are rebuilt if they fail to open
+ * @param millis duration of log recovery
  */
 public record RecoveryReport(
         boolean clean,

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets a store aside that the ring does not name: everything but the lock moves to retired/STOREID, and the directory is empty
- * for a new store. An intent is written first, so that a retirement that was interrupted is finished at the next start.
+ * Retires a store that is not a member of the ring. All files except the lock move to retired/STOREID, which frees the
+ * directory for a new store. An intent file is written first, so that the next start completes an interrupted
+ * retirement.
  */
 final class Retirement {
     static final String DIRECTORY = "retired";
@@ -20,7 +21,7 @@ final class Retirement {
     /** @param storeId 16 hex digits */
     record Intent(String storeId) {}
 
-    /** The store is closed and its lock held. */
+    /** The store must be closed, and the caller must hold its lock. */
     static void retire(Disk disk, String storeId) throws IOException {
         SmallFile.write(disk, INTENT, new Intent(storeId));
         move(disk, storeId);

@@ -7,34 +7,34 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads every record of a partition back from its segment, in slices, and compares it with what the index says: what caches and
- * the index show may be right while the disk is not. Each record that is damaged is also told to
- * {@link StoreListener#corruptRecord}. The caller paces it: one slice is one task of one reader thread.
+ * Reads a partition's records from disk in slices and compares them with the index. This detects corruption that the
+ * caches and the index would hide. Each corrupt record is also reported to {@link StoreListener#corruptRecord}. The
+ * caller controls the rate; one slice is one task on a reader thread.
  */
 public interface Scrub {
-    /** A slice also ends when its records reach this. */
+    /** A slice ends early once its records reach this size. */
     int SLICE_BYTES = 4 << 20;
 
     /**
-     * On the partition's loop; so is {@code done}, once.
+     * Scrubs one slice. Call on the partition's loop, where {@code done} also runs, once.
      *
-     * @param after {@link Slice#next} of the slice before; empty for the first
-     * @param limit 1..10,000 keys
+     * @param after {@link Slice#next} of the previous slice, or empty for the first
+     * @param limit maximum number of keys, 1..10,000
      */
     void scrub(int partition, Optional<Key> after, int limit, Consumer<Result> done);
 
-    /** The end of a slice. */
+    /** The result of scrubbing a slice. */
     sealed interface Result {
-        /** The index is being rebuilt, or too many reads wait. Nothing was read: ask again later. */
+        /** Nothing was read because the index is being rebuilt or the read queue is full. Retry later. */
         record CannotSay(String why) implements Result {}
     }
 
     /**
-     * What was read.
+     * A scrubbed slice.
      *
-     * @param whole records that are on the disk as they were written; those that were replaced meanwhile are left out
-     * @param corrupt keys whose record is damaged
-     * @param next where the next slice begins; empty when the partition is through
+     * @param whole the intact records, without those that were replaced during the scrub
+     * @param corrupt the keys whose records are corrupt
+     * @param next the cursor for the next slice, or empty at the end of the partition
      */
     record Slice(List<Row> whole, List<Key> corrupt, Optional<Key> next) implements Result {
         public Slice {

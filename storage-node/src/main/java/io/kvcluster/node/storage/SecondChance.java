@@ -3,18 +3,18 @@ package io.kvcluster.node.storage;
 import io.kvcluster.node.storage.log.Invariant;
 
 /**
- * Which entry of a full cache goes next: those not used since they were last considered, oldest first (the CLOCK algorithm,
- * Corbató 1968), which is nearly the least recently used one. A hit sets a flag and moves nothing: no pointer between old
- * objects changes, so that hits cost the garbage collector no look at the cache.
+ * CLOCK eviction (Corbató 1968), an approximation of LRU: evicts the oldest entry that was not used since it was last
+ * examined. A hit only sets a flag. It changes no references between old objects and so causes no work for the garbage
+ * collector.
  */
 final class SecondChance<S extends SecondChance.Slot> {
-    /** An entry of a cache is one of these, in one ring at most. */
+    /** Base class of cache entries. An entry belongs to at most one ring. */
     static class Slot {
         private Slot before = this;
         private Slot after = this;
         private boolean used;
 
-        /** It was hit: it is spared once. */
+        /** Records a hit, which protects the entry from one eviction. */
         final void use() {
             used = true;
         }
@@ -24,7 +24,7 @@ final class SecondChance<S extends SecondChance.Slot> {
     private int size;
 
     void add(S slot) {
-        Slot added = slot; // the links belong to the superclass
+        Slot added = slot; // the links are private to Slot and not accessible through S
         added.before = head.before;
         added.after = head;
         head.before.after = added;
@@ -44,10 +44,10 @@ final class SecondChance<S extends SecondChance.Slot> {
         slot.after = slot;
     }
 
-    /** Takes out the one that goes next. Never when empty. */
-    @SuppressWarnings("unchecked") // only S enters
+    /** Removes and returns the next entry to evict. The ring must not be empty. */
+    @SuppressWarnings("unchecked") // only instances of S are added
     S evict() {
-        Invariant.check(size > 0, "only a cache that holds something gives something up");
+        Invariant.check(size > 0, "cannot evict from an empty cache");
         while (head.after.used) {
             S spared = (S) head.after;
             ((Slot) spared).used = false;

@@ -27,14 +27,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of the partitions that one loop owns: their index, its cache, and the appends on their way. Only that loop calls
- * it, but for {@link #report}. A shard without an index asks the store to rebuild it once the last append on its way has ended, so that
- * the rebuild reads everything that was acknowledged.
+ * The records of the partitions that one core loop owns: their index, the record cache and the appends in flight.
+ * Confined to that loop, except for {@link #report()}.
+ *
+ * <p>A shard that loses its index requests a rebuild only after its last append in flight has completed, so that the
+ * rebuild sees every acknowledged write.
  */
 final class Shard {
     private static final long REBUILD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** What a shard needs of its store. */
+    /** Dependencies that the store provides. */
     record Ties(
             StoreConfig config,
             Disk disk,
@@ -45,7 +47,11 @@ final class Shard {
             Consumer<Shard> rebuild,
             StoreListener listener) {}
 
-    /** One loop's part of the store, as it was at most a second ago. {@code liveBytes} by segment number. */
+    /**
+     * Statistics of one shard, at most a second old.
+     *
+     * @param liveBytes live bytes by segment number
+     */
     record Report(
             int available,
             long keys,
@@ -190,7 +196,7 @@ final class Shard {
         }
     }
 
-    /** Null when the log has taken it. */
+    /** Queues the entry in the log. Returns null on success, or the reason for rejecting it. */
     private @Nullable Refusal refusal(LogEntry entry) {
         if (closing) {
             return Refusal.FAILED;
@@ -210,7 +216,10 @@ final class Shard {
         };
     }
 
-    /** After the tasks that wait now, so that what one turn of the loop appends is one group with one fsync (ADR 20). */
+    /**
+     * Wakes the log writer after the tasks that are already queued on this loop, so that all appends of one event-loop
+     * iteration share a commit batch and its fsync (ADR 20).
+     */
     private void callLog() {
         if (!callingLog) {
             callingLog = true;
@@ -228,29 +237,32 @@ final class Shard {
 
     // --- compaction ---
 
-    /** As {@link #lookup}, but a store that is closing says nothing any more. */
+    /** Like {@link #lookup}, but reports the key as unavailable while the store is closing. */
     Lookup known(int partition, Key key) {
         return closing ? new Lookup.CannotSay("the store is closing") : index.lookup(partition, key);
     }
 
-    /** Appends entries of a segment that is compacted again; ends come back on this loop. */
+    /** Starts a relocation whose callbacks run on this loop. */
     Copies copies(Consumer<Copies.Result> done) {
         return ties.log.copies(number, done);
     }
 
-    /** Something is on its way that {@link #ended} will end. */
+    /** Registers an operation in flight. Must be followed by one call of {@link #ended}. */
     void begun() {
         inFlight++;
     }
 
-    /** A copy is durable: the index names it from now on, unless a newer record came meanwhile. */
+    /** Points the index at the durable new location of a record, unless the record has been replaced. */
     void switched(int partition, Key key, Location from, IndexEntry copy) {
         if (index.move(partition, key, from, copy)) {
             reads.moved(from, copy.at());
         }
     }
 
-    /** Found damaged by a reader that goes past the cache; true, and told, if it is still the key's record. */
+    /**
+     * Reports a corrupt record found by compaction or a scrub, if it is still the key's current record. Returns true in
+     * that case.
+     */
     boolean corrupt(int partition, Key key, Location at) {
         boolean current = known(partition, key) instanceof Lookup.Found found
                 && found.at().equals(at);
@@ -260,7 +272,7 @@ final class Shard {
         return current;
     }
 
-    /** Live bytes by segment; empty when an index is missing. */
+    /** Returns live bytes by segment, or empty if a partition is unavailable or the store is closing. */
     Optional<Map<Integer, Long>> liveBytes() {
         boolean known = index.available() == partitions.size();
         return known && !closing ? Optional.of(index.accounts().liveBytes()) : Optional.empty();
@@ -279,9 +291,9 @@ final class Shard {
         }
     }
 
-    // --- from start to end ---
+    // --- lifecycle ---
 
-    /** Starts the publishing of reports. */
+    /** Publishes a report now and then once a second. */
     void start() {
         publish();
         if (!closing) {
@@ -300,7 +312,7 @@ final class Shard {
                 index.accounts().liveBytes());
     }
 
-    /** Asks for a rebuild: a little later, so that a disk that is full is not asked without pause. */
+    /** Requests an index rebuild after a delay, so that a full disk is not retried in a tight loop. */
     void hasNoIndex() {
         loop.after(REBUILD_PAUSE_NANOS, () -> {
             if (!closing) {
@@ -310,7 +322,7 @@ final class Shard {
         });
     }
 
-    /** Takes no more appends; {@code quiet} runs when the last on its way has ended. */
+    /** Rejects new appends. The callback runs when no operation is in flight. */
     void stop(Runnable quiet) {
         closing = true;
         index.stop();
@@ -322,7 +334,7 @@ final class Shard {
         return index.close();
     }
 
-    /** Hides the partition's records that were appended before. */
+    /** Shadows all earlier records of the partition. */
     private static final class PartitionDrop extends LogEntry {
         private PartitionDrop(int owner, int partition, End end) {
             super(RecordType.PARTITION_DROPPED, owner, partition, 0, end);

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Counts keys by partition and live bytes by segment: what the index holds, kept beside it. One loop's. */
+/** Counts the keys per partition and the live bytes per segment of one shard's index. Confined to the shard's loop. */
 final class ShardAccounts {
     private final Map<Integer, Long> keys = new HashMap<>();
-    /** One number each, which is changed in place: every write changes two. */
+    /** Each value is a one-element array, updated in place to avoid boxing: every write changes two counters. */
     private final Map<Integer, long[]> liveBytes = new HashMap<>();
 
     void restore(List<PartitionMark> partitions, List<SegmentBytes> segments) {

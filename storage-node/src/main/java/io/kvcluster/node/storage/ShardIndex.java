@@ -22,8 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The index of one shard, from its making to its end, and what it holds in numbers. One that throws is discarded with its file, for the
- * next one may need its space, and the shard hears that it has none. Only the shard's loop calls it.
+ * Manages the lifecycle and statistics of one shard's index. Confined to the shard's loop.
+ *
+ * <p>If the index throws, it is discarded and the shard requests a rebuild. The file is deleted first, because the new
+ * index may need the space.
  */
 final class ShardIndex {
     private static final Logger log = LoggerFactory.getLogger(ShardIndex.class);
@@ -39,7 +41,7 @@ final class ShardIndex {
     private final Shard shard;
     private final Shard.Ties ties;
     private final Set<Integer> partitions;
-    /** By partition. */
+    /** Indexed by partition. */
     private final State[] states;
 
     private final ShardAccounts accounts = new ShardAccounts();
@@ -83,7 +85,7 @@ final class ShardIndex {
 
     private Index index() {
         Index present = index;
-        Invariant.check(present != null, "an available partition has an index");
+        Invariant.check(present != null, "an available partition must have an index");
         return Objects.requireNonNull(present);
     }
 
@@ -116,7 +118,10 @@ final class ShardIndex {
         }
     }
 
-    /** A record is durable. Returns where the index named one before; null for nowhere, and while the index is missing. */
+    /**
+     * Indexes a durable record. Returns the key's previous location, or null if it had none or the index is being
+     * rebuilt.
+     */
     @Nullable
     Location put(int partition, Key key, IndexEntry entry) {
         if (state(partition) == State.REBUILDING) {
@@ -135,7 +140,10 @@ final class ShardIndex {
         }
     }
 
-    /** The same record lies elsewhere now. False, and nothing happens, unless the index names {@code from}. */
+    /**
+     * Updates the location of a relocated record. Returns false, without effect, unless the index still points to
+     * {@code from}.
+     */
     boolean move(int partition, Key key, Location from, IndexEntry copy) {
         if (state(partition) == State.REBUILDING) {
             return false;
@@ -172,8 +180,8 @@ final class ShardIndex {
     }
 
     /**
-     * Removes what a durable drop hides, a slice per turn; appends that were queued behind the drop stay. Then {@code done} runs; at once
-     * when there is no index, since the next one goes by the drop itself.
+     * Removes the keys that a durable partition drop shadows, one slice per loop task, then runs {@code done}. Records
+     * appended after the drop stay. Completes immediately if there is no index, because the rebuild applies the drop.
      */
     void drop(int partition, long lsn, Runnable done) {
         if (state(partition) == State.AVAILABLE) {
@@ -213,9 +221,9 @@ final class ShardIndex {
         done.run();
     }
 
-    // --- its life ---
+    // --- lifecycle ---
 
-    /** Uses an index that was closed in order. */
+    /** Uses an index from the last graceful shutdown. */
     void adopt(String name, Index opened, IndexMark mark) {
         index = opened;
         file = name;
@@ -223,7 +231,7 @@ final class ShardIndex {
         partitions.forEach(this::available);
     }
 
-    /** Starts with an empty index, which {@link #load} then fills. */
+    /** Creates an empty index for {@link #load} to fill. */
     void begin(String name, Supplier<Index> create) {
         rebuilds++;
         accounts.clear();
@@ -231,12 +239,12 @@ final class ShardIndex {
         try {
             index = create.get();
         } catch (RuntimeException broken) {
-            log.error("The index of loop {} cannot be made; trying again", shard.number(), broken);
+            log.error("Failed to create the index of loop {}; retrying", shard.number(), broken);
             removeFile();
         }
     }
 
-    /** Fills one partition from sorted entries, a slice per turn. */
+    /** Loads one partition from sorted entries, one slice per loop task. */
     void load(int partition, SortedRun run, Runnable done) {
         try {
             loadSlice(partition, run, index().load(partition), done);
@@ -279,26 +287,27 @@ final class ShardIndex {
         if (discarded == null) {
             return;
         }
-        log.error("The index of loop {} is discarded and rebuilt from the log", shard.number(), broken);
+        log.error("The index of loop {} failed; rebuilding it from the log", shard.number(), broken);
         index = null;
         Arrays.fill(states, State.REBUILDING);
         shard.publish();
         try {
             discarded.abandon();
         } catch (RuntimeException unusable) {
-            log.debug("The discarded index could not be closed", unusable);
+            log.debug("Failed to close the discarded index", unusable);
         }
         removeFile();
     }
 
-    /** By the worker that also extends the file, so behind that. */
+    /** Deletes the file on the worker that also extends it, so that the deletion follows any pending growth. */
     private void removeFile() {
         String name = file;
         boolean accepted = ties.growth().offer(() -> {
             try {
                 IndexFiles.remove(ties.disk(), name);
             } catch (IOException failed) {
-                log.warn("File {} of a discarded index takes space until the next start", name, failed);
+                log.warn(
+                        "Failed to delete discarded index file {}; it will be deleted at the next start", name, failed);
             }
             shard.loop().post(shard::hasNoIndex);
         });
@@ -307,12 +316,15 @@ final class ShardIndex {
         }
     }
 
-    /** Loads no more. */
+    /** Stops loading partitions. */
     void stop() {
         closing = true;
     }
 
-    /** The mark lacks length and checksum; empty unless the index holds all partitions. */
+    /**
+     * Closes the index. Returns its mark, still without length and checksum, or empty if closing failed or a partition
+     * was unavailable.
+     */
     Optional<IndexMark> close() {
         Index present = index;
         index = null;
@@ -324,7 +336,10 @@ final class ShardIndex {
         try {
             present.close();
         } catch (RuntimeException broken) {
-            log.error("The index of loop {} could not be closed and will be rebuilt", shard.number(), broken);
+            log.error(
+                    "Failed to close the index of loop {}; it will be rebuilt at the next start",
+                    shard.number(),
+                    broken);
             return Optional.empty();
         }
         return whole

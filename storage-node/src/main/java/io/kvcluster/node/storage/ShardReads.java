@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads of one loop: from its cache at once, else on a reader thread. Its loop only. */
+/** Serves one shard's reads from its cache, or on a reader thread after a miss. Confined to the shard's loop. */
 final class ShardReads {
     private static final Logger log = LoggerFactory.getLogger(ShardReads.class);
     private static final int CACHED_RECORD_BYTES = 256 << 10;
-    /** So many writes of a partition follow its last read before new records of it are no longer kept. */
+    /** After this many writes to a partition without a read, its new records are no longer cached. */
     private static final byte WRITES_WITHOUT_READ = 64;
 
     private final Loop loop;
     private final Shard.Ties ties;
     private final RecordCache cache;
     /**
-     * By partition, writes that are still kept without a read. Usually one replica, the first, is asked for values: the others would fill their
-     * caches with records that nobody reads there.
+     * Per partition, the number of further writes to cache without a read. Usually only the first replica serves
+     * values; the others would fill their caches with records that are never read.
      */
     private final byte[] kept;
 
@@ -67,7 +67,7 @@ final class ShardReads {
                 }
             }
             case ReadResult.Corrupt(String why) -> {
-                log.error("Corrupt: {}", why);
+                log.error("Read a corrupt record: {}", why);
                 corrupt(partition, key, at);
             }
             case ReadResult.Gone() -> {}
@@ -75,16 +75,17 @@ final class ShardReads {
         }
     }
 
-    /** Its bytes are not what was written. */
+    /** Counts a corrupt record and reports it to the listener. */
     void corrupt(int partition, Key key, Location at) {
         corrupt++;
         ties.listener().corruptRecord(partition, key, at);
     }
 
     /**
-     * What was just written is often read next, where the partition is read. A large record would push out many small ones.
+     * Caches a newly written record, which is often read next. Skips partitions that are not being read, and large
+     * records, which would evict many small ones.
      *
-     * @param from where the key's record lay until now, which is not read any more; null when it had none
+     * @param from the key's previous location, which is evicted, or null if it had none
      */
     void written(int partition, @Nullable Location from, Location to, byte[] record) {
         if (kept[partition] == 0 || record.length > CACHED_RECORD_BYTES) {
@@ -101,7 +102,7 @@ final class ShardReads {
         }
     }
 
-    /** The same record lies elsewhere now. */
+    /** Updates the cache after compaction relocated a record. */
     void moved(Location from, Location to) {
         byte[] cached = cache.getIfPresent(from);
         if (cached != null) {

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * One slice of a segment that is compacted, on the loop that owns its partitions. A record is live when the index names exactly its
- * place: it is appended again, and when the copy is durable the index is switched, if it still names that place. What the index
- * does not know at all is given back: it may be a forgotten tombstone, or hidden by one.
+ * Compacts one slice of a segment on the loop that owns its partitions.
+ *
+ * <p>A record is live if the index points to its exact location. It is appended again, and once the copy is durable the
+ * index is updated if it still points to the old location. Records whose keys are not indexed are returned to the
+ * caller: each may be a collected tombstone or be shadowed by one.
  */
 final class ShardRewrite {
     private final Shard shard;
@@ -27,7 +29,7 @@ final class ShardRewrite {
         });
     }
 
-    /** @param done hears what the index does not know, when all copies are durable */
+    /** @param done receives the unindexed records once all relocated records are durable */
     static void run(Shard shard, List<StoredEntry> records, BiConsumer<List<StoredEntry>, Copies.Result> done) {
         ShardRewrite slice = new ShardRewrite(shard, done);
         shard.begun();
@@ -54,8 +56,8 @@ final class ShardRewrite {
                                     record.at(),
                                     new IndexEntry(record.lsn(), at, RecordPayload.meta(record))));
                 } else if (found.lsn() < record.lsn()) {
-                    copies.fail("the index holds an older record than the log, LSN " + found.lsn() + " before "
-                            + record.lsn());
+                    copies.fail("the index holds an older record than the log: LSN " + found.lsn() + " in the index, "
+                            + record.lsn() + " in the log" + record.lsn());
                 }
             }
         }

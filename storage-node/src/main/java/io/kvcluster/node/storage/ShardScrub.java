@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One slice of a scrub: a page of the index, read in the order of the log. Its shard's loop only. */
+/** Scrubs one slice: reads the records of an index page in log order. Confined to the shard's loop. */
 final class ShardScrub {
     private final Shard shard;
     private final Shard.Ties ties;
@@ -66,7 +66,7 @@ final class ShardScrub {
             shard.loop().post(() -> judge(reads));
         });
         if (!accepted) {
-            done.accept(new Scrub.Result.CannotSay("too many reads wait for the disk"));
+            done.accept(new Scrub.Result.CannotSay("the disk read queue is full"));
         }
     }
 

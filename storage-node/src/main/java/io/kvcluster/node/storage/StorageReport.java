@@ -6,15 +6,15 @@ import io.kvcluster.node.storage.log.LogReport;
 import java.util.Map;
 
 /**
- * The store as it was at most two seconds ago; the durable LSN as it is.
+ * Statistics of the store, at most two seconds old. The durable LSN is current.
  *
- * @param queued records that wait for the log thread
- * @param availablePartitions whose index is ready, of {@code partitions}
- * @param lostRecords that were durable and are gone, as far as they can be counted
- * @param corruptReads records that a read found damaged
- * @param indexRebuilds since the start, by loop and added
- * @param liveBytes of the log that the index refers to, by segment number
- * @param hints kept for other stores
+ * @param queued entries that wait for the log loop
+ * @param availablePartitions partitions whose index is ready
+ * @param lostRecords durable records that were lost, as far as they can be counted
+ * @param corruptReads corrupt records found by reads
+ * @param indexRebuilds index rebuilds since startup, summed over all core loops
+ * @param liveBytes log bytes that the indexes reference, by segment number
+ * @param hints the hints held for other stores
  */
 public record StorageReport(
         StoreIdentity identity,
@@ -37,7 +37,7 @@ public record StorageReport(
         liveBytes = Map.copyOf(liveBytes);
     }
 
-    /** True when every partition can answer. */
+    /** Returns true if every partition is available. */
     public boolean indexReady() {
         return availablePartitions == partitions;
     }

@@ -34,8 +34,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store of one data directory, open: a log with its thread, a shard with an index per core loop. {@link #open} returns when
- * the log is in order; partitions become available one by one after that. {@link #close} ends it in order.
+ * An open data directory: one log, and one {@link Shard} with an index per core loop. The package documentation
+ * describes the write path.
+ *
+ * <p>{@link #open} returns once the log is recovered; partitions then become available one by one. {@link #close} shuts
+ * the store down gracefully.
  */
 public final class Store implements RecordStore, Scrub {
     private static final Logger log = LoggerFactory.getLogger(Store.class);
@@ -60,10 +63,10 @@ public final class Store implements RecordStore, Scrub {
     private volatile StoreFile file;
 
     /**
-     * Blocks while the log is recovered (seconds after a crash).
+     * Opens the store. Blocks during log recovery, which takes seconds after a crash.
      *
-     * @param loops partition p is owned by loop p mod loops.length
-     * @throws StoreException when the directory cannot be served; nothing runs then
+     * @param loops the core loops; loop {@code p % loops.length} owns partition {@code p}
+     * @throws StoreException if the directory cannot be used; nothing is left running
      */
     public static Store open(
             StoreConfig config, Environment environment, IndexFactory indexes, Loop[] loops, StoreListener listener)
@@ -71,7 +74,7 @@ public final class Store implements RecordStore, Scrub {
         return open(config, environment, indexes, loops, listener, HidingRule::new);
     }
 
-    /** With another rule of what compaction keeps: for tests. */
+    /** Opens the store with a custom retention rule for compaction. For tests. */
     static Store open(
             StoreConfig config,
             Environment environment,
@@ -87,7 +90,7 @@ public final class Store implements RecordStore, Scrub {
             return store;
         } catch (IOException failed) {
             StoreOpening.unlock(opened.lock());
-            throw new StoreException(StoreException.Kind.IO, "the data directory cannot be read: " + failed, failed);
+            throw new StoreException(StoreException.Kind.IO, "failed to read the data directory: " + failed, failed);
         }
     }
 
@@ -167,7 +170,7 @@ public final class Store implements RecordStore, Scrub {
         });
     }
 
-    /** On the log's loop. */
+    /** Runs on the log loop. */
     private void damaged(Damage found) {
         suspects.add(List.of(found), () -> {});
     }
@@ -179,9 +182,11 @@ public final class Store implements RecordStore, Scrub {
     // --- records ---
 
     private Shard shard(int partition) {
-        Invariant.check(partition >= 0 && partition < config.partitions(), "partition is one of the cluster's");
+        Invariant.check(
+                partition >= 0 && partition < config.partitions(),
+                "the partition number must be within the cluster's partition count");
         Shard shard = shards[partition % shards.length];
-        Invariant.check(shard.loop().isCurrent(), "only the loop that owns a partition touches it");
+        Invariant.check(shard.loop().isCurrent(), "a partition must be accessed only on the loop that owns it");
         return shard;
     }
 
@@ -212,12 +217,12 @@ public final class Store implements RecordStore, Scrub {
         shard(partition).append(partition, key, meta, record, hlc, priority, done);
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     public LogSpace space() {
         return entries.space();
     }
 
-    /** As {@link Log#headroomBytes}. */
+    /** See {@link Log#headroomBytes}. */
     public long headroomBytes() {
         return entries.headroomBytes();
     }
@@ -241,7 +246,7 @@ public final class Store implements RecordStore, Scrub {
 
     private static void checkLimit(int limit) {
         if (limit < 1 || limit > MAX_PAGE) {
-            throw new IllegalArgumentException("limit " + limit + ": 1.." + MAX_PAGE + " rows are allowed");
+            throw new IllegalArgumentException("limit " + limit + " is invalid: must be between 1 and " + MAX_PAGE);
         }
     }
 
@@ -281,12 +286,12 @@ public final class Store implements RecordStore, Scrub {
         logLoop.post(() -> copies.raise(partition, move, () -> caller.post(durable)));
     }
 
-    /** Writes kept for other stores. */
+    /** Returns the hints held for other stores. */
     public HintLog hints() {
         return hints;
     }
 
-    /** Logs of the partitions' groups. */
+    /** Returns the Raft logs of all partitions. */
     public RaftLog raftLog() {
         return raftLogs;
     }
@@ -321,7 +326,7 @@ public final class Store implements RecordStore, Scrub {
 
             @Override
             public void refused(LogEntry.Refusal why) {
-                log.debug("A reservation was not made: {}", why);
+                log.debug("The log rejected an HLC reservation: {}", why);
             }
         };
         entries.reserveHlc(upTo, end);
@@ -332,19 +337,19 @@ public final class Store implements RecordStore, Scrub {
         return hlcFloor;
     }
 
-    // --- the store ---
+    // --- identity and statistics ---
 
-    /** Any thread. */
+    /** Thread-safe. */
     public StoreIdentity identity() {
         StoreIdentity identity = opened.identity();
         return new StoreIdentity(identity.storeId(), identity.incarnation(), file.clusterId());
     }
 
     /**
-     * Belongs to the cluster from now on, durably. Blocks for two fsyncs; one thread at a time. Nothing happens when it does
-     * already.
+     * Durably binds the store to the cluster, unless it is already bound to it. Blocks for two fsyncs. Must not be
+     * called concurrently.
      *
-     * @throws IllegalStateException when it belongs to another: a store never changes its cluster
+     * @throws IllegalStateException if the store belongs to another cluster; a store never changes clusters
      */
     public void adoptCluster(String clusterId) throws IOException {
         if (clusterId.isEmpty()) {
@@ -361,12 +366,12 @@ public final class Store implements RecordStore, Scrub {
         }
     }
 
-    /** What the start found. */
+    /** Returns the outcome of recovery at startup. */
     public RecoveryReport recovery() {
         return opened.report();
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     public StorageReport report() {
         Map<Integer, Long> live = new HashMap<>();
         int available = 0;
@@ -404,18 +409,18 @@ public final class Store implements RecordStore, Scrub {
                 entries.report());
     }
 
-    // --- the end ---
+    // --- shutdown ---
 
     /**
-     * Ends in order: no more appends, what is queued becomes durable, the indexes are closed and the clean marker says so. Then
-     * {@code done} runs on one of the store's threads. Any thread, once.
+     * Shuts down gracefully: rejects new appends, syncs the queued ones, closes the indexes and writes the clean
+     * marker. Then runs {@code done} on one of the store's threads. Call once, on any thread.
      */
     public void close(Runnable done) {
         StoreClosing closing = new StoreClosing(shards, entries, growth, marks -> end(marks, done));
         entries.stopCompaction(closing::begin);
     }
 
-    /** On a thread that may block. */
+    /** Writes the clean marker and releases all resources. Blocks. */
     private void end(List<Optional<IndexMark>> marks, Runnable done) {
         LogEnd ended = entries.release();
         try {
@@ -433,7 +438,7 @@ public final class Store implements RecordStore, Scrub {
                                 indexes.seal(marks)));
             }
         } catch (IOException failed) {
-            log.error("The clean marker could not be written; the next start recovers", failed);
+            log.error("Failed to write the clean shutdown marker; the next start will run crash recovery", failed);
         }
         smallFiles.close();
         readers.close();
@@ -442,10 +447,10 @@ public final class Store implements RecordStore, Scrub {
     }
 
     /**
-     * Sets a closed store aside because the ring does not name it: its files move to retired/STOREID, and the next
-     * {@link #open} makes a new store. Blocks.
+     * Retires a closed store that is not a member of the ring. Its files move to retired/STOREID, and the next {@link
+     * #open} creates a new store. Blocks.
      *
-     * @throws StoreException when it is still open
+     * @throws StoreException if the store is still open
      */
     public static void retire(Disk disk) throws StoreException {
         try (AutoCloseable lock = disk.lock(StoreFiles.LOCK)) {
@@ -457,15 +462,16 @@ public final class Store implements RecordStore, Scrub {
         } catch (LockedException held) {
             throw new StoreException(StoreException.Kind.LOCKED, String.valueOf(held.getMessage()), held);
         } catch (IOException failed) {
-            throw new StoreException(StoreException.Kind.IO, "the store could not be set aside: " + failed, failed);
+            throw new StoreException(StoreException.Kind.IO, "failed to retire the store: " + failed, failed);
         } catch (StoreException refused) {
             throw refused;
         } catch (Exception failed) {
-            throw new StoreException(StoreException.Kind.IO, "the lock could not be given back", failed);
+            throw new StoreException(
+                    StoreException.Kind.IO, "failed to release the lock of the data directory", failed);
         }
     }
 
-    /** The storeIds under retired/. */
+    /** Returns the IDs of the stores under retired/. */
     public static List<String> retired(Disk disk) throws IOException {
         return Retirement.retired(disk);
     }

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * An orderly end, step by step, without blocking a loop and without waiting for space. It begins when compaction has ended, whose
- * copies are refused if they wait for space:
+ * Runs the steps of a graceful shutdown without blocking a loop or waiting for disk space. It starts after compaction
+ * has stopped; relocated entries that wait for space are rejected.
  * <ol>
- *   <li>each shard takes no more appends and waits for those on their way;
- *   <li>the log writes and forces what is queued;
- *   <li>each shard closes its index;
- *   <li>a worker, which may block, seals the index files and writes the clean marker.
+ * <li>Each shard rejects new appends and waits for those in flight.
+ * <li>The log writes and syncs its queue.
+ * <li>Each shard closes its index.
+ * <li>A worker syncs the index files and writes the clean marker.
  * </ol>
  */
 final class StoreClosing {
@@ -27,11 +27,11 @@ final class StoreClosing {
     private final Worker worker;
     private final Consumer<List<Optional<IndexMark>>> end;
 
-    // Owned by the log's loop.
+    // Owned by the log loop.
     private final List<Optional<IndexMark>> marks = new ArrayList<>();
     private int busy;
 
-    /** @param end the last step, on the worker */
+    /** @param end the last step, which runs on the worker */
     StoreClosing(Shard[] shards, Log log, Worker worker, Consumer<List<Optional<IndexMark>>> end) {
         this.shards = shards;
         this.log = log;
@@ -40,7 +40,7 @@ final class StoreClosing {
         this.end = end;
     }
 
-    /** Any thread. */
+    /** Starts the shutdown. Callable on any thread. */
     void begin() {
         logLoop.post(this::stopShards);
     }
@@ -73,7 +73,7 @@ final class StoreClosing {
         marks.set(shard, mark);
         if (--busy == 0) {
             boolean accepted = worker.offer(() -> end.accept(marks));
-            Invariant.check(accepted, "the growth worker has room for every index and the end");
+            Invariant.check(accepted, "the index-growth worker must accept the final shutdown task");
         }
     }
 }

@@ -7,19 +7,19 @@ import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.LogConfig;
 
 /**
- * How a store is laid out and bounded. Sizes in bytes.
+ * Layout and limits of a store.
  *
- * @param partitions of the cluster, 1..4096; fixed at the store's first start
- * @param segmentBytes length of a log segment, 16 KiB..1 GiB
- * @param groupBytes what one group takes from the queue at most (a larger record goes alone)
- * @param queueRecords appends that wait for the log thread; more are refused as OVERLOADED
- * @param queueBytes their bytes
- * @param cacheBytes records kept in memory, over all loops
- * @param indexReserveBytes space kept free for the next growth of the indexes of all loops, beside two segments
- * @param readerThreads threads that read records from disk
- * @param readerQueue reads that wait for them
- * @param hints how many writes are kept for other stores
- * @param compaction when and how fast
+ * @param partitions the cluster's partition count, 1..4096; fixed when the store is created
+ * @param segmentBytes log segment size, 16 KiB..1 GiB
+ * @param groupBytes maximum size of a commit batch; a larger record is written in a batch of its own
+ * @param queueRecords maximum number of queued appends; further ones are rejected as OVERLOADED
+ * @param queueBytes maximum payload bytes of the queued appends
+ * @param cacheBytes total size of the record caches of all core loops
+ * @param indexReserveBytes disk space kept free for the next growth of all indexes, in addition to two segments
+ * @param readerThreads number of threads that read records from disk
+ * @param readerQueue maximum number of queued disk reads
+ * @param hints limits on the hints held for other stores
+ * @param compaction compaction thresholds and rate
  */
 public record StoreConfig(
         int partitions,
@@ -48,12 +48,16 @@ public record StoreConfig(
         log(durability, segmentBytes, groupBytes, queueRecords, queueBytes, indexReserveBytes, compaction);
     }
 
-    /** The values of production. */
+    /** Returns the production defaults for one core loop. */
     public static StoreConfig of(int partitions, Durability durability, long cacheBytes) {
         return of(partitions, durability, cacheBytes, 1);
     }
 
-    /** @param loops core loops, each with an index */
+    /**
+     * Returns the production defaults.
+     *
+     * @param loops number of core loops, each of which has an index
+     */
     public static StoreConfig of(int partitions, Durability durability, long cacheBytes, int loops) {
         return new StoreConfig(
                 partitions,
@@ -70,7 +74,10 @@ public record StoreConfig(
                 CompactionBounds.USUAL);
     }
 
-    /** With segments that fit a disk of this size: else the space that is kept free would be all of a small one. */
+    /**
+     * Returns a configuration with smaller segments if the disk is small. The reserve would otherwise take the whole
+     * disk.
+     */
     public StoreConfig on(long diskBytes) {
         return diskBytes >= SMALL_DISK_BYTES
                 ? this
@@ -89,7 +96,6 @@ public record StoreConfig(
                         compaction);
     }
 
-    /** What the log needs of it. */
     LogConfig log() {
         return log(durability, segmentBytes, groupBytes, queueRecords, queueBytes, indexReserveBytes, compaction);
     }

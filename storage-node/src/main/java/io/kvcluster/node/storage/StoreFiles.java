@@ -4,28 +4,32 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.kvcluster.node.seams.Disk;
 import java.io.IOException;
 
-/** What the small files of a store hold. */
+/** Names and contents of a store's metadata files. */
 final class StoreFiles {
     static final String STORE = "store.json";
     static final String INCARNATION = "incarnation";
     static final String SESSION = "session";
     static final String LOCK = "lock";
-    /** There while the next start has to doubt everything: writes were acknowledged, and their fsync failed. */
+    /** Exists if the fsync of already acknowledged writes failed. The next start marks all partitions as suspect. */
     static final String UNFORCED = "unforced";
 
     private StoreFiles() {}
 
-    /** A disk that is full renames a file all the same; the next start makes another session. */
+    /**
+     * Creates the marker by renaming the session file, which works even on a full disk. The next start writes a new
+     * session file.
+     */
     static void noteUnforced(Disk disk) throws IOException {
         disk.rename(SESSION, UNFORCED);
         disk.syncDirectory("");
     }
 
     /**
-     * store.json.
+     * The contents of store.json.
      *
-     * @param storeId and {@code secret} (of the log) as 16 hex digits
-     * @param clusterId empty before the first ring
+     * @param storeId 16 hex digits
+     * @param clusterId empty until the store accepts its first ring
+     * @param secret the log's checksum secret, 16 hex digits
      */
     record StoreFile(
             @JsonProperty(required = true) int formatVersion,
@@ -38,9 +42,12 @@ final class StoreFiles {
         }
     }
 
-    /** @param logBegun a log exists: its absence is a loss, not a first start */
+    /** @param logBegun whether a log was created; if so, a missing log means data loss and not a first start */
     record IncarnationFile(int incarnation, boolean logBegun) {}
 
-    /** How the store runs now, for the next start. */
+    /**
+     * The boot ID and durability mode of the current run, from which the next start detects the loss of unsynced
+     * writes.
+     */
     record SessionFile(String bootId, boolean periodic) {}
 }

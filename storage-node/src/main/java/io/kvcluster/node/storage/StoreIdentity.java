@@ -3,11 +3,11 @@ package io.kvcluster.node.storage;
 import java.util.HexFormat;
 
 /**
- * Identity of a store. (storeId, incarnation) is the actor of its dots.
+ * The identity of a store. The pair (storeId, incarnation) is the actor in its dots.
  *
- * @param storeId random, not 0; as text 16 lower-case hex digits
- * @param incarnation from 1; grows at every unclean start
- * @param clusterId the UUID of the cluster whose ring it accepted first; empty before that
+ * @param storeId random and never 0; formatted as 16 lower-case hex digits
+ * @param incarnation starts at 1; increases after an unclean shutdown and after the store has discarded its own writes
+ * @param clusterId UUID of the cluster whose ring the store first accepted; empty before that
  */
 public record StoreIdentity(long storeId, int incarnation, String clusterId) {
     public StoreIdentity {
@@ -15,7 +15,7 @@ public record StoreIdentity(long storeId, int incarnation, String clusterId) {
             throw new IllegalArgumentException("storeId 0 is not allowed");
         }
         if (incarnation < 1) {
-            throw new IllegalArgumentException("incarnation " + incarnation + ": at least 1");
+            throw new IllegalArgumentException("incarnation " + incarnation + " is invalid: must be at least 1");
         }
     }
 

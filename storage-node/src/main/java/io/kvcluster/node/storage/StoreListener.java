@@ -3,21 +3,23 @@ package io.kvcluster.node.storage;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.log.Location;
 
-/** Hears how a start goes on, and how the log does. */
+/** Observes recovery progress, corruption and fsyncs. */
 public interface StoreListener {
-    /** About once a second while it lasts. Any thread. */
+    /** Called about once a second during an index rebuild, on any thread. */
     void progress(RecoveryProgress progress);
 
-    /** On the partition's loop. */
+    /** Called on the partition's loop. */
     void partitionAvailable(int partition);
 
     /**
-     * The key's record cannot be read where the index says that it lies: it has to be repaired from peers. Told each time that it is
-     * met, by reads, compaction and scrubs. On the partition's loop.
+     * Reports that the key's record is corrupt and must be repaired from peers. Called on the partition's loop each
+     * time a read, compaction or a scrub encounters the record.
      */
     default void corruptRecord(int partition, Key key, Location at) {}
 
-    /** So many records were made durable by one fsync that took so long. On the log's thread; must be cheap. */
+    /**
+     * Reports the number of entries that an fsync covered, and its duration. Runs on the log loop and must be cheap.
+     */
     void groupDurable(int records, long nanos);
 
     StoreListener NONE = new StoreListener() {

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * From a directory to a store that may answer, in this order: lock, store.json, log, incarnation; the index follows
- * in the background. Each step is durable before the next begins, so that it may end anywhere and start again.
+ * Opens a data directory in this order: lock, store.json, log recovery, incarnation. The indexes follow in the
+ * background. Each step is durable before the next starts, so the sequence can be interrupted at any point and
+ * repeated.
  */
 final class StoreOpening {
     private static final Logger log = LoggerFactory.getLogger(StoreOpening.class);
@@ -43,7 +44,7 @@ final class StoreOpening {
         this.disk = environment.disk();
     }
 
-    /** What a store starts with. */
+    /** The recovered state from which a {@link Store} is built. */
     record Opened(
             AutoCloseable lock,
             StoreFile file,
@@ -55,7 +56,7 @@ final class StoreOpening {
             Watermarks.Saved copies,
             RecoveryReport report) {}
 
-    /** Everything that is kept in the log. */
+    /** Returns the log formats with the entry types of all log users. */
     static LogFormats formats(StoreFile file) {
         List<EntryType> types = new ArrayList<>(List.of(RecordType.values()));
         types.addAll(Hints.entryTypes());
@@ -69,7 +70,7 @@ final class StoreOpening {
             return open(lock);
         } catch (IOException failed) {
             unlock(lock);
-            throw new StoreException(Kind.IO, "the data directory cannot be read or written: " + failed, failed);
+            throw new StoreException(Kind.IO, "failed to read or write the data directory: " + failed, failed);
         } catch (StoreException refused) {
             unlock(lock);
             throw refused;
@@ -82,7 +83,7 @@ final class StoreOpening {
         } catch (LockedException held) {
             throw new StoreException(Kind.LOCKED, String.valueOf(held.getMessage()), held);
         } catch (IOException failed) {
-            throw new StoreException(Kind.IO, "the data directory cannot be locked: " + failed, failed);
+            throw new StoreException(Kind.IO, "failed to lock the data directory: " + failed, failed);
         }
     }
 
@@ -90,7 +91,9 @@ final class StoreOpening {
         try {
             lock.close();
         } catch (Exception ignored) {
-            log.warn("The data directory's lock could not be given back; it ends with the process", ignored);
+            log.warn(
+                    "Failed to release the lock of the data directory; it will be released when the process exits",
+                    ignored);
         }
     }
 
@@ -150,8 +153,8 @@ final class StoreOpening {
         if (file.partitions() != config.partitions()) {
             throw new StoreException(
                     Kind.DAMAGED,
-                    "partitions " + config.partitions() + ": this store was made with " + file.partitions()
-                            + ", and the number of partitions never changes");
+                    "partitions " + config.partitions() + " is invalid: this store was created with "
+                            + file.partitions() + ", and the partition count cannot be changed");
         }
         return file;
     }
@@ -159,7 +162,9 @@ final class StoreOpening {
     private StoreFile newStore() throws IOException, StoreException {
         if (!disk.list(LogRecovery.DIRECTORY).isEmpty() || disk.exists(StoreFiles.INCARNATION)) {
             throw new StoreException(
-                    Kind.DAMAGED, StoreFiles.STORE + " is missing though this directory holds a store's other files");
+                    Kind.DAMAGED,
+                    StoreFiles.STORE
+                            + " is missing, but the data directory contains other files of a store; restore the file or replace the store");
         }
         RandomGenerator random = environment.newRandom("store identity");
         long storeId = random.nextLong();
@@ -184,26 +189,27 @@ final class StoreOpening {
                 throw new StoreException(
                         Kind.DAMAGED,
                         StoreFiles.INCARNATION + " of store " + file.storeId()
-                                + " is missing: stamps could be given twice");
+                                + " is missing, so HLC timestamps could be issued twice; replace the store");
             }
             IncarnationFile first = new IncarnationFile(1, false);
             SmallFile.write(disk, StoreFiles.INCARNATION, first);
             return first;
         }
         if (found.get().logBegun() && !hasLog) {
-            throw new StoreException(Kind.DAMAGED, "the log of store " + file.storeId() + " is missing");
+            throw new StoreException(
+                    Kind.DAMAGED, "the log of store " + file.storeId() + " is missing; replace the store");
         }
         return found.get();
     }
 
-    /** A marker that cannot be read is no marker. */
+    /** Returns the clean marker, or empty if it is absent, unreadable or does not match this store. */
     private Optional<CleanMarker> marker(IncarnationFile now) throws IOException {
         try {
             return SmallFile.read(disk, CleanMarker.NAME, CleanMarker.class)
                     .filter(marker ->
                             marker.incarnation() == now.incarnation() && marker.partitions() == config.partitions());
         } catch (StoreException damaged) {
-            log.warn("The last end counts as unclean: {}", damaged.getMessage());
+            log.warn("Treating the last shutdown as unclean: {}", damaged.getMessage());
             return Optional.empty();
         }
     }
@@ -220,8 +226,9 @@ final class StoreOpening {
     }
 
     /**
-     * After an unclean end a new one: a stamp that was lost with the tail must not be given again. After an end that forgot a
-     * stamped write as well: the contexts of this actor would cover it.
+     * Increments the incarnation after an unclean shutdown, because timestamps lost with the log tail must not be
+     * issued again. Also increments it if the store discarded a write that it had timestamped, because later contexts
+     * of the same actor would cover that write.
      */
     private IncarnationFile nextIncarnation(
             IncarnationFile before, RecoveredLog recovered, Optional<CleanMarker> marker) throws IOException {
@@ -236,7 +243,10 @@ final class StoreOpening {
         return next;
     }
 
-    /** On the disk before anything is answered: a start that ends before that finds the damage again. */
+    /**
+     * Determines the suspect partitions and saves them before any request is served. If startup is interrupted earlier,
+     * the next start detects the damage again.
+     */
     private Suspects.Saved suspects(RecoveredLog recovered) throws IOException, StoreException {
         Suspects.Saved before = Suspects.read(disk);
         Suspects.Saved suspects = before.with(recovered.damages(), config.partitions());
@@ -246,12 +256,13 @@ final class StoreOpening {
                 && last.get().bootId().equals(environment.bootId());
         if (!recovered.clean() && last.isPresent() && last.get().periodic() && !samePower) {
             log.warn(
-                    "The machine restarted while writes were acknowledged before their fsync: all partitions are suspect");
+                    "The machine restarted under Periodic durability, so acknowledged writes may be lost; marking all partitions as suspect");
             suspects = suspects.withAllUnsynced(config.partitions());
         }
         boolean unforced = disk.exists(StoreFiles.UNFORCED);
         if (unforced) {
-            log.warn("The fsync of writes that were acknowledged before it failed: all partitions are suspect");
+            log.warn(
+                    "An fsync of already acknowledged writes failed in the previous run; marking all partitions as suspect");
             suspects = suspects.withAllUnsynced(config.partitions());
         }
         if (!suspects.equals(before)) {

@@ -8,13 +8,16 @@ import java.io.IOException;
 import java.util.OptionalInt;
 
 /**
- * How many partitions a cluster's store was made with. That never changes, so a node that was told another number, because its cluster was
- * described anew over kept volumes, goes by its store.
+ * Reads the partition count with which a store was created. The count never changes, so it overrides the configured one
+ * when a cluster is recreated on retained volumes.
  */
 public final class StoredPartitions {
     private StoredPartitions() {}
 
-    /** Empty for a store that never was in a ring, and for one that cannot be read: to open it says why. */
+    /**
+     * Returns the count, or empty if the store never joined a ring or its metadata is invalid. Opening the store
+     * reports the cause in the latter case.
+     */
     public static OptionalInt of(Disk disk) throws IOException {
         try {
             return SmallFile.read(disk, StoreFiles.STORE, StoreFile.class).stream()

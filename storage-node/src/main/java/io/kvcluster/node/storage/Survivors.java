@@ -4,27 +4,36 @@ import io.kvcluster.node.storage.log.SegmentSummary;
 import java.util.List;
 
 /**
- * What of a segment that goes has to stay in the log though no index names it. {@link HidingRule} decides; tests give wrong rules to
- * see that they are found out.
+ * Decides which unindexed records and partition drops compaction must retain. {@link HidingRule} is the production
+ * rule; tests substitute faulty rules to check that they are detected.
  */
 interface Survivors {
-    /** A record that no index knows. @param hash of {@link SegmentSummary#hash}. @param lsn under which it was first written */
+    /**
+     * A record whose key is in no index.
+     *
+     * @param hash the result of {@link SegmentSummary#hash}
+     * @param lsn the LSN under which the record was first written
+     */
     record Candidate(long hash, int partition, long lsn) {}
 
     /**
-     * A record that no index knows is a forgotten tombstone, or hidden by one, or by a drop. It stays while another segment may
-     * hold an older record of its key, unless a drop hides them all.
+     * Returns true if the record must be retained. An unindexed record is a collected tombstone, or is shadowed by one
+     * or by a partition drop. It is retained while another segment may hold an older record of its key, unless a drop
+     * shadows them all.
      *
-     * @param dropped the last drop of its partition that the segment itself holds, 0 for none
+     * @param dropped LSN of the partition's last drop in the segment under compaction, or 0
      */
     boolean needs(Candidate record, long dropped);
 
-    /** A drop stays while another segment holds a smaller LSN of its partition; it hides no others. */
+    /**
+     * Returns true if the drop must be retained, because another segment holds a record of the partition with a lower
+     * LSN.
+     */
     boolean needsDrop(int partition, long lsn);
 
-    /** Makes them for one decision. */
+    /** Creates the rule for one compaction round. */
     interface Factory {
-        /** @param others summaries of every segment but the one that goes, the active one included */
+        /** @param others summaries of all segments except the one under compaction, including the active one */
         Survivors of(List<SegmentSummary> others);
     }
 }

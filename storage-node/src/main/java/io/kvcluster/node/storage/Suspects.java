@@ -18,12 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions that lost records which nobody can name, kept across restarts. Damage that was found before and whose suspicion
- * was ended since does not come back when the same segment is read again.
+ * Persistently tracks the partitions that may have lost records whose keys are unknown. Known damage is remembered, so
+ * that rereading a segment does not make a repaired partition suspect again.
  *
- * <p><b>Must</b>: a partition is suspect from the moment at which that is wanted, and trusted only when the disk says so or is full; a caller that
- * changes it goes on when the disk has the change. Else a store that empties a partition and is killed would come back empty and trusted.
- * The log's loop owns it; any thread reads what it published.
+ * <p><b>Must</b>: a partition is suspect as soon as that is requested. It is trusted again only when the change is
+ * durable or the disk is full. Callbacks run only once the change is durable; otherwise a store that empties a
+ * partition and is killed would restart with it empty and trusted.
+ *
+ * <p>Owned by the log loop. Any thread may read the published state.
  */
 final class Suspects {
     static final String NAME = "suspects";
@@ -40,11 +42,11 @@ final class Suspects {
     private volatile BitSet damaged;
 
     /**
-     * The content of the file.
+     * The contents of the file.
      *
-     * @param damage segment number to records that are missing, -1 for all
-     * @param unsynced the suspect partitions that lost only writes that had not been synced. Null in files of earlier releases, which drop
-     *     the field when they write the file, so that all their suspects count as damaged
+     * @param damage number of missing records by segment, or -1 if unknown
+     * @param unsynced the suspect partitions that lost only unsynced writes. Null in files of earlier releases, which
+     *     drop the field when they write the file, so that all their suspect partitions count as damaged
      */
     record Saved(List<Integer> partitions, Map<Integer, Long> damage, List<Integer> unsynced) {
         static final Saved NONE = new Saved(List.of(), Map.of(), List.of());
@@ -55,7 +57,10 @@ final class Suspects {
             this.unsynced = unsynced == null ? List.of() : List.copyOf(unsynced);
         }
 
-        /** New damage makes all partitions suspect: a record that is not there does not tell whose it was. The same when there is none. */
+        /**
+         * Marks all partitions as suspect if there is new damage, because the partition of a missing record is unknown.
+         * Returns this object otherwise.
+         */
         Saved with(Collection<Damage> damages, int ofAll) {
             Map<Integer, Long> known = new TreeMap<>(damage);
             boolean news = false;
@@ -64,7 +69,7 @@ final class Suspects {
                 Long before = known.get(found.segment());
                 if (before == null || (before != -1 && (records == -1 || records > before))) {
                     log.error(
-                            "Segment {}: {} ({} records); all partitions are suspect",
+                            "Segment {} is damaged: {} ({} records, -1 if unknown); marking all partitions as suspect",
                             found.segment(),
                             found.what(),
                             records);
@@ -75,7 +80,10 @@ final class Suspects {
             return news ? new Saved(all(ofAll).boxed().toList(), known, List.of()) : this;
         }
 
-        /** After writes were lost that had been acknowledged before their fsync. Partitions that are damaged stay so. */
+        /**
+         * Marks all partitions as suspect after acknowledged but unsynced writes were lost. Damaged partitions stay
+         * damaged.
+         */
         Saved withAllUnsynced(int ofAll) {
             BitSet damaged = damagedBits();
             return new Saved(
@@ -91,7 +99,7 @@ final class Suspects {
             return IntStream.range(0, partitions);
         }
 
-        /** The partition becomes damaged, or trusted. */
+        /** Marks the partition as damaged if {@code suspect} is true, and as trusted otherwise. */
         private Saved with(int partition, boolean suspect) {
             BitSet suspects = bits();
             suspects.set(partition, suspect);
@@ -114,7 +122,7 @@ final class Suspects {
         }
     }
 
-    /** @param worker may block */
+    /** @param worker performs the blocking file writes */
     Suspects(Disk disk, int partitions, Saved saved, Loop loop, Worker worker) {
         this.partitions = partitions;
         this.wanted = saved;
@@ -133,7 +141,7 @@ final class Suspects {
         return published.get(partition);
     }
 
-    /** Suspect for another reason than the loss of unsynced writes. */
+    /** Returns true if the partition is suspect for a reason other than the loss of unsynced writes. */
     boolean isDamaged(int partition) {
         return damaged.get(partition);
     }
@@ -142,19 +150,19 @@ final class Suspects {
         return published.cardinality();
     }
 
-    /** Records that were durable and are lost, as far as they can be counted. Any thread. */
+    /** Returns the number of durable records that were lost, as far as they can be counted. Thread-safe. */
     long lostRecords() {
         return wanted.damage.values().stream()
                 .mapToLong(records -> Math.max(records, 0))
                 .sum();
     }
 
-    /** False while the disk has not remembered all: then the store must not end as clean. */
+    /** Returns false while a change is not yet durable. The store must not write a clean marker then. */
     boolean saved() {
         return file.saved();
     }
 
-    /** @param then runs when the disk knows; at once when it is no news */
+    /** @param then runs once the damage is durably recorded, or immediately if it already is */
     void add(Collection<Damage> damages, Runnable then) {
         Saved now = wanted.with(damages, partitions);
         if (now.equals(wanted) && saved()) {

@@ -11,10 +11,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * A number per partition that only grows: the stamp up to which all replicas exchanged everything ({@link #NAME}), and the move
- * for which the copy here was begun ({@link #COPIES}). In a file of its own, replaced whole: it is a few bytes, must not be lost
- * with the log's tail, and gives compaction nothing to carry on. A number is shown only when it is durable, so that nothing is
- * dropped because of one that a power cut takes back. The log's loop owns it; any thread reads.
+ * Persists one monotonic number per partition. There are two instances: the repair watermark ({@link #NAME}), and the
+ * move for which copying to this store started ({@link #COPIES}). Owned by the log loop; any thread may read.
+ *
+ * <p>The numbers have their own file because they are small, must not be lost with the log tail, and would otherwise
+ * have to be relocated by compaction. A number becomes visible only once it is durable, so that no data is dropped on
+ * the basis of a value that a power loss reverts.
  */
 final class Watermarks {
     static final String NAME = "repaired";
@@ -24,31 +26,33 @@ final class Watermarks {
     private final Map<Integer, Long> wanted = new TreeMap<>();
     private final KeptFile<Saved> file;
 
-    /** @param upTo stamps by partition */
+    /** @param upTo the value by partition */
     record Saved(Map<Integer, Long> upTo) {
         Saved {
             upTo = Map.copyOf(upTo);
         }
     }
 
-    /** @param worker may block */
+    /** @param worker performs the blocking file writes */
     Watermarks(String name, Disk disk, int partitions, Saved saved, Loop loop, Worker worker) {
         this.file = new KeptFile<>(name, disk, loop, worker, this::contents, this::written);
         this.durable = new AtomicLongArray(partitions);
         saved.upTo.forEach(durable::set);
     }
 
-    /** @throws StoreException when the file is damaged: a store that forgot what it collected would bring deletes back */
+    /**
+     * @throws StoreException if the file is damaged; a store that lost its watermarks could resurrect deleted values
+     */
     static Saved read(Disk disk, String name) throws IOException, StoreException {
         return SmallFile.read(disk, name, Saved.class).orElse(new Saved(Map.of()));
     }
 
-    /** Any thread. */
+    /** Returns the durable value. Thread-safe. */
     long upTo(int partition) {
         return durable.get(partition);
     }
 
-    /** On the loop; so is {@code then}. */
+    /** Raises the value and runs {@code then} once it is durable. Both run on the log loop. */
     void raise(int partition, long hlc, Runnable then) {
         if (hlc <= durable.get(partition)) {
             then.run();

@@ -228,7 +228,7 @@ class HintLogTest {
     @Test
     void pagesEndAtTheirBytesAndLimitsAreChecked() throws StoreException {
         assertThatThrownBy(() -> node.store.hints().page(A, 0, 0, node.loops[0], page -> {}))
-                .hasMessage("maxHints 0: 1..10000 are allowed");
+                .hasMessage("maxHints 0 is invalid: must be between 1 and 10000");
         assertThatThrownBy(() -> new HintBounds(0, 1, 1, 1)).hasMessageContaining("hints.targetHints 0");
     }
 

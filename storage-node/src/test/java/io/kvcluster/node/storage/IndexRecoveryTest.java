@@ -399,7 +399,7 @@ class IndexRecoveryTest {
         assertThat(progress.secondsLeft()).isEqualTo(12);
         assertThat(progress).hasToString("2 of 8 segments read, 12 s left");
         assertThat(RecoveryProgress.of(RecoveryProgress.Phase.FILLING_PARTITIONS, 0, 8, 1))
-                .hasToString("0 of 8 partitions filled");
+                .hasToString("0 of 8 partitions loaded");
     }
 
     private static IndexedEntry record(int partition, int lsn, String key, byte[] meta) {

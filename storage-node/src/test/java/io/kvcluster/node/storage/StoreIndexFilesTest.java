@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The index in files: kept through an orderly end, and rebuilt from the log whatever happened to it. */
+/** The store reuses its index files after a graceful shutdown and rebuilds them from the log after any damage. */
 class StoreIndexFilesTest {
     private static final int KEYS = 120;
 

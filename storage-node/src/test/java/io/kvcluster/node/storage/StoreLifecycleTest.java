@@ -128,7 +128,7 @@ class StoreLifecycleTest {
         closed();
         StoreFile file = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class).orElseThrow();
         SmallFile.write(disk, StoreFiles.STORE, new StoreFile(1, file.storeId(), "", file.secret(), 8));
-        refuses(StoreException.Kind.DAMAGED, "partitions 4: this store was made with 8");
+        refuses(StoreException.Kind.DAMAGED, "partitions 4 is invalid: this store was created with 8");
     }
 
     @Test
@@ -142,7 +142,7 @@ class StoreLifecycleTest {
     void aMissingIncarnationIsRefusedBecauseStampsCouldComeTwice() throws Exception {
         closed();
         disk.delete(StoreFiles.INCARNATION);
-        refuses(StoreException.Kind.DAMAGED, "stamps could be given twice");
+        refuses(StoreException.Kind.DAMAGED, "HLC timestamps could be issued twice");
     }
 
     @Test
@@ -158,7 +158,7 @@ class StoreLifecycleTest {
         for (String name : List.of(StoreFiles.STORE, StoreFiles.INCARNATION, StoreFiles.SESSION)) {
             byte[] before = disk.content(name);
             disk.flip(name, 3, 1);
-            refuses(StoreException.Kind.DAMAGED, name + " is damaged: its checksum does not fit");
+            refuses(StoreException.Kind.DAMAGED, name + " is damaged: checksum mismatch");
             disk.overwrite(name, new byte[4]);
             refuses(StoreException.Kind.DAMAGED, name + " is damaged: 4 bytes");
             disk.overwrite(name, before);
@@ -210,7 +210,7 @@ class StoreLifecycleTest {
         closed();
         StoreFile file = SmallFile.read(disk, StoreFiles.STORE, StoreFile.class).orElseThrow();
         SmallFile.write(disk, StoreFiles.STORE, new StoreFile(1, "00000000000000aa", "", file.secret(), 4));
-        refuses(StoreException.Kind.DAMAGED, "files of two stores are mixed");
+        refuses(StoreException.Kind.DAMAGED, "contains files of two stores");
     }
 
     @Test
@@ -352,11 +352,11 @@ class StoreLifecycleTest {
     @Test
     void configurationOutOfRangeIsRefusedWithFieldValueAndRule() {
         assertThatThrownBy(() -> StoreConfig.of(0, new Durability.Fsync(), 1))
-                .hasMessage("partitions 0: 1..4096 is allowed");
+                .hasMessage("partitions 0 is invalid: must be between 1 and 4096");
         assertThatThrownBy(() -> StoreConfig.of(64, new Durability.Fsync(), -1)).hasMessageContaining("cacheBytes -1");
         assertThatThrownBy(() -> Durability.parse("Sometimes"))
-                .hasMessage("durability Sometimes: Fsync or Periodic:MILLIS is allowed");
-        assertThatThrownBy(() -> Durability.parse("Periodic:0")).hasMessageContaining("1..60000");
+                .hasMessage("durability Sometimes is invalid: must be Fsync or Periodic:MILLIS");
+        assertThatThrownBy(() -> Durability.parse("Periodic:0")).hasMessageContaining("between 1 and 60000");
         assertThat(Durability.parse("Fsync")).isEqualTo(new Durability.Fsync());
         assertThat(Durability.parse("Periodic:20")).isEqualTo(new Durability.Periodic(20));
         StoreConfig config = StoreConfig.of(64, new Durability.Fsync(), 1);

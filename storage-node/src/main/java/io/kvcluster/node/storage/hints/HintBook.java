@@ -10,8 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which hints are kept and where they lie. Ids are LSNs. Of each target a prefix is done: whatever order the log is read in, what
- * counts is the greatest prefix that any record names. One owner: a worker while the log is read, then the log's loop.
+ * The in-memory index of pending hints and their locations. A hint's ID is its LSN.
+ *
+ * <p>Each target's hints are acknowledged as a prefix. The longest prefix in any log entry applies, so the log can be
+ * read in any order. An instance has one owner: a worker during recovery, or the log loop.
  */
 final class HintBook implements EntryVisitor {
     private final Map<Long, Shelf> shelves = new TreeMap<>();
@@ -19,14 +21,14 @@ final class HintBook implements EntryVisitor {
     private long hints;
     private long bytes;
 
-    /** A hint. */
+    /** A stored hint. */
     record Kept(int partition, long hlc, Location at) {
         int bytes() {
             return at.bytes();
         }
     }
 
-    /** What is kept for one target; what is on its way into the log counts too. */
+    /** The hints of one target. The counters include appends in flight. */
     private static final class Shelf {
         private final TreeMap<Long, Kept> kept = new TreeMap<>();
         private long doneUpTo;
@@ -38,7 +40,10 @@ final class HintBook implements EntryVisitor {
         return shelves.computeIfAbsent(target, absent -> new Shelf());
     }
 
-    /** Counts a hint that is about to be written; or names the bound that it would pass. */
+    /**
+     * Reserves quota for a hint that is about to be written. Returns the limit that it would exceed, or empty on
+     * success.
+     */
     Optional<String> reserve(long target, int size, HintBounds bounds) {
         Shelf shelf = of(target);
         String full = shelf.hints >= bounds.targetHints()
@@ -54,7 +59,7 @@ final class HintBook implements EntryVisitor {
         return full.isEmpty() ? Optional.empty() : Optional.of(full);
     }
 
-    /** It was not written. */
+    /** Releases the quota of a hint that was not written. */
     void release(long target, int size) {
         count(of(target), -1, -size);
     }
@@ -66,7 +71,7 @@ final class HintBook implements EntryVisitor {
         bytes += size;
     }
 
-    /** A hint that was reserved is durable. */
+    /** Adds a reserved hint that has become durable. */
     void written(long target, long id, Kept hint) {
         of(target).kept.put(id, hint);
         live(hint, 1);
@@ -95,7 +100,7 @@ final class HintBook implements EntryVisitor {
         }
     }
 
-    /** The target's hints with LSNs up to {@code upTo}, and below {@code lsn}, are done. */
+    /** Removes the target's hints whose LSNs are at most {@code upTo} and below {@code lsn}. */
     void hintDone(long target, long upTo, long lsn) {
         Shelf shelf = of(target);
         long prefix = Math.min(upTo, lsn - 1);
@@ -111,7 +116,7 @@ final class HintBook implements EntryVisitor {
         done.clear();
     }
 
-    /** Takes in what a worker found in the log. */
+    /** Merges the hints that recovery found in the log. */
     void add(HintBook found) {
         found.shelves.forEach((target, shelf) -> {
             hintDone(target, shelf.doneUpTo, Long.MAX_VALUE);
@@ -119,19 +124,20 @@ final class HintBook implements EntryVisitor {
         });
     }
 
-    /** With ids above {@code after}, in order. */
+    /** Returns the target's hints with IDs above {@code after}, in order. */
     NavigableMap<Long, Kept> after(long target, long after) {
         Shelf shelf = shelves.get(target);
         return shelf == null ? new TreeMap<>() : shelf.kept.tailMap(after, false);
     }
 
-    /** True when a done with this prefix would tell nothing. */
+    /** Returns true if acknowledging this prefix would have no effect. */
     boolean isDone(long target, long upTo) {
         Shelf shelf = shelves.get(target);
         return shelf == null || (shelf.hints == 0 && shelf.kept.isEmpty()) || upTo <= shelf.doneUpTo;
     }
 
-    @Nullable Kept get(long target, long id) {
+    @Nullable
+    Kept get(long target, long id) {
         Shelf shelf = shelves.get(target);
         return shelf == null ? null : shelf.kept.get(id);
     }
@@ -141,7 +147,7 @@ final class HintBook implements EntryVisitor {
         return shelf == null ? 0 : shelf.doneUpTo;
     }
 
-    /** Compaction wrote it again. Nothing happens when it does not lie where compaction found it any more. */
+    /** Updates the location of a relocated hint, if it is still at {@code from}. */
     void moved(long target, long id, Location from, Location to) {
         Kept hint = get(target, id);
         if (hint != null && hint.at.equals(from)) {
@@ -154,7 +160,7 @@ final class HintBook implements EntryVisitor {
         }
     }
 
-    /** Of hints, by segment. */
+    /** Returns the bytes of pending hints by segment. */
     Map<Integer, Long> liveBytes() {
         return Map.copyOf(liveBytes);
     }

@@ -3,16 +3,18 @@ package io.kvcluster.node.storage.hints;
 import io.kvcluster.node.storage.log.LogConfig;
 
 /**
- * How many hints are kept. Bytes are what they take in the log.
+ * Limits on stored hints. Sizes are measured in the log.
  *
- * @param targetHints for one store, and {@code targetBytes} likewise
- * @param totalHints for all stores together, and {@code totalBytes} likewise; about 150 bytes of heap each
+ * @param targetHints maximum number of hints per target store
+ * @param targetBytes maximum bytes per target store
+ * @param totalHints maximum number of hints in total; each uses about 150 bytes of heap
+ * @param totalBytes maximum bytes in total
  */
 public record HintBounds(int targetHints, long targetBytes, int totalHints, long totalBytes) {
-    /** A page of hints ends when its records take this much. */
+    /** A page of hints ends once it reaches this size. */
     public static final int PAGE_BYTES = 1 << 20;
 
-    /** The values of production. */
+    /** Production defaults. */
     public static final HintBounds USUAL = new HintBounds(100_000, 512L << 20, 200_000, 1L << 30);
 
     public HintBounds {

@@ -9,66 +9,71 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Writes that other stores missed, kept durably in the log of this one until they have them. Hints of one target have ascending
- * ids and are replayed in that order; what was delivered is given back as a prefix. They survive restarts and crashes, compaction
- * carries them on, and giving one back is no more than a promise kept: after a crash some may be shown again, so that a replay
- * must be idempotent (a merge is).
+ * Durably stores writes that other stores missed, until they are delivered. Hints survive restarts, crashes and
+ * compaction.
  *
- * <p>Any loop may call; each callback runs on the loop that was given, once. The log's loop owns the book of hints. Bounded by
- * {@link HintBounds} per target and in total: a hint beyond them is refused, never kept by pushing out another.
+ * <p>The hints of one target have ascending IDs, are replayed in that order and are acknowledged as a prefix. A
+ * delivered hint may reappear after a crash, so replay must be idempotent, as a merge is. A hint that exceeds the
+ * {@link HintBounds} is rejected; it never evicts another.
+ *
+ * <p>Callable on any loop. Each callback runs once, on the given loop.
  */
 public interface HintLog {
     /**
-     * Keeps a record for {@code target}.
+     * Stores a hint for {@code target}.
      *
-     * @param record the whole encoded record, as {@code RecordStore} takes it
-     * @param hlc the largest stamp in it; tells the hint's age
+     * @param record the complete encoded record, in the format that {@code RecordStore} accepts
+     * @param hlc the highest HLC timestamp in the record, which determines the hint's age
      */
     void append(long target, int partition, Key key, byte[] record, long hlc, Loop caller, Consumer<AppendResult> done);
 
     /**
-     * The hints of {@code target} with ids above {@code after}, oldest first.
+     * Reads the target's hints with IDs above {@code after}, oldest first.
      *
-     * @param after 0, or {@link Page#upTo} of the page before
-     * @param maxHints 1..10,000; a page also ends when its records reach {@link HintBounds#PAGE_BYTES}
+     * @param after 0, or {@link Page#upTo} of the previous page
+     * @param maxHints 1..10,000; a page also ends at {@link HintBounds#PAGE_BYTES}
      */
     void page(long target, long after, int maxHints, Loop caller, Consumer<PageResult> done);
 
-    /** The target needs none of its hints with ids up to {@code upTo} any more; {@code durable} runs when the log says so. */
+    /** Acknowledges the target's hints with IDs up to {@code upTo}. {@code durable} runs once that is in the log. */
     void done(long target, long upTo, Loop caller, Runnable durable);
 
-    /** Gives up everything that is kept for the target now; hints that are appended later count again. */
+    /** Discards all current hints of the target. Hints appended later are not affected. */
     void drop(long target, Loop caller, Runnable durable);
 
-    /** As it was a moment ago. Any thread. */
+    /** Returns recent statistics. Thread-safe. */
     Report report();
 
     /** One write that a store missed. */
     record Hint(long id, int partition, Key key, byte[] record, long hlc) {}
 
-    /** The end of an append. */
+    /** The result of an append. */
     sealed interface AppendResult {
-        /** Durable. */
+        /** The hint is durable. */
         record Kept(long id) implements AppendResult {}
 
-        /** A bound is reached; nothing was written. @param bound its name, with its value */
+        /**
+         * A limit was reached, and nothing was written.
+         *
+         * @param bound the name and value of the limit
+         */
         record Full(String bound) implements AppendResult {}
 
         record Refused(LogEntry.Refusal why) implements AppendResult {}
     }
 
-    /** The end of a page. */
+    /** The result of reading a page. */
     sealed interface PageResult {
-        /** Not yet: the log is still being read after a start, or the disk is busy. Ask again later. */
+        /** Recovery is still running, the disk is busy or compaction moved the hints. Retry later. */
         record CannotSay(String why) implements PageResult {}
     }
 
     /**
-     * A page.
+     * A page of hints.
      *
-     * @param upTo give this back with {@link #done} when all of the page was delivered
-     * @param lost partitions of hints on this page whose bytes are damaged: their target has to be exchanged with
-     * @param last no hint follows now
+     * @param upTo the ID to pass to {@link #done} once the whole page is delivered
+     * @param lost the partitions of corrupt hints on this page, which need anti-entropy repair with the target
+     * @param last whether there are currently no further hints
      */
     record Page(List<Hint> hints, long upTo, Set<Integer> lost, boolean last) implements PageResult {
         public Page {
@@ -76,7 +81,7 @@ public interface HintLog {
         }
     }
 
-    /** @param recovered the log was read since the start; before that counts hold only what came since */
+    /** @param recovered whether the log has been scanned since startup; until then, only new hints are counted */
     record Report(boolean recovered, Map<Long, Target> targets) {
         public Report {
             targets = Map.copyOf(targets);
@@ -92,10 +97,10 @@ public interface HintLog {
     }
 
     /**
-     * What is kept for one store.
+     * Statistics of the hints for one target store.
      *
-     * @param bytes that they take in the log
-     * @param oldestHlc of the first hint; its upper 48 bits are milliseconds
+     * @param bytes their size in the log
+     * @param oldestHlc HLC timestamp of the first hint; its upper 48 bits are milliseconds
      */
     record Target(long hints, long bytes, long oldestHlc) {}
 }

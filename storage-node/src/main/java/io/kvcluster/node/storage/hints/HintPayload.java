@@ -5,8 +5,12 @@ import io.kvcluster.node.storage.log.StoredEntry;
 import java.nio.ByteBuffer;
 
 /**
- * HINT: u64 storeId of its target, u16 key length, key, record bytes. HINT_DONE: u64 storeId, u64 LSN up to which its hints with
- * LSNs below the entry's own are done.
+ * Encodes and decodes the payloads of hint entries.
+ *
+ * <p>{@link HintType#HINT}: u64 target store ID, u16 key length, key, record bytes.
+ *
+ * <p>{@link HintType#HINT_DONE}: u64 target store ID, u64 LSN up to which hints are acknowledged. It applies only to
+ * hints with LSNs below the entry's own.
  */
 final class HintPayload {
     static final int FIXED = 10;
@@ -41,7 +45,7 @@ final class HintPayload {
         return hint.from().getShort(hint.payloadAt() + Long.BYTES) & 0xffff;
     }
 
-    /** False when software that is newer, or wrong, wrote it. */
+    /** Returns false if the lengths in the payload are inconsistent, which indicates a newer or faulty writer. */
     static boolean isWhole(StoredEntry hint) {
         return hint.payloadBytes() > FIXED && hint.payloadBytes() - FIXED >= keyLength(hint) && keyLength(hint) > 0;
     }

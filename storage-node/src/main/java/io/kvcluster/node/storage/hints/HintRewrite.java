@@ -7,12 +7,12 @@ import io.kvcluster.node.storage.log.StoredEntry;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The hints of one segment that leaves the log: those that the book keeps there are live. */
+/** Compacts the hints of one segment. A hint is live if the {@link HintBook} points to its location. */
 final class HintRewrite implements SegmentRewrite {
     private final HintBook book;
     private final List<Done> dones = new ArrayList<>();
 
-    /** The end of a prefix that no other one exceeds. @param offset in the segment */
+    /** An acknowledgement that no later one supersedes, with its offset in the segment. */
     private record Done(long target, long upTo, int offset) {}
 
     HintRewrite(HintBook book) {

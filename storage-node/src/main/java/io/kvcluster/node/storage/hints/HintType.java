@@ -6,9 +6,11 @@ import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.StoredEntry;
 import java.nio.ByteBuffer;
 
-/** What hints write into the log. The index file of a segment keeps two numbers of each, the first is the target. */
+/**
+ * The log entry types for hints. The segment index file stores two numbers per entry; the first is the target store ID.
+ */
 enum HintType implements EntryType {
-    /** A write kept for another store: {@link HintPayload}. Its index: target, HLC. */
+    /** A write held for another store; see {@link HintPayload}. Indexed with the target and the HLC timestamp. */
     HINT(3) {
         @Override
         public boolean refusable() {
@@ -20,7 +22,7 @@ enum HintType implements EntryType {
             return index(entry, entry.at(), entry.hlc());
         }
     },
-    /** That store needs no hints up to an LSN. Its index: target, that LSN. */
+    /** Acknowledges a target's hints up to an LSN. Indexed with the target and that LSN. */
     HINT_DONE(4) {
         @Override
         public IndexedEntry index(StoredEntry entry) {
@@ -61,7 +63,7 @@ enum HintType implements EntryType {
         return ByteBuffer.wrap(entry.meta()).getLong(0);
     }
 
-    /** The HLC of a hint, the LSN that the end of a prefix names. */
+    /** Returns the HLC timestamp of a hint, or the acknowledged LSN of an acknowledgement. */
     static long number(IndexedEntry entry) {
         return ByteBuffer.wrap(entry.meta()).getLong(Long.BYTES);
     }

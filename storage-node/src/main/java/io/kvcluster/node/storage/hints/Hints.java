@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hint log on the store's own log. The book is the log loop's, where hints become durable; records are read by reader threads.
- * After a start the log is read for hints in the background, segment by segment; hints that come meanwhile are just added.
+ * Implements {@link HintLog} on the store's log. The log loop owns the {@link HintBook}, and reader threads read the
+ * hints. At startup the log is scanned in the background; new hints are accepted during the scan.
  */
 public final class Hints implements HintLog, LogUser {
     private static final Logger log = LoggerFactory.getLogger(Hints.class);
@@ -36,7 +36,7 @@ public final class Hints implements HintLog, LogUser {
     private final Loop loop;
     private final Worker readers;
 
-    // Owned by the log's loop.
+    // Owned by the log loop.
     private final HintBook book = new HintBook();
     private boolean recovered;
 
@@ -49,9 +49,13 @@ public final class Hints implements HintLog, LogUser {
         this.readers = readers;
     }
 
-    // --- after a start ---
+    // --- recovery ---
 
-    /** On the log's loop. @param log as it is now; what comes later is told by {@link #append} */
+    /**
+     * Starts the scan for existing hints. Call on the log loop.
+     *
+     * @param log a snapshot of the log; {@link #append} tracks later hints
+     */
     public void recover(Log.View log) {
         HintBook found = new HintBook();
         entries.recover(log, found, () -> {
@@ -63,7 +67,6 @@ public final class Hints implements HintLog, LogUser {
 
     // --- compaction ---
 
-    /** All types of entries that hints have in the log. */
     public static Collection<? extends EntryType> entryTypes() {
         return List.of(HintType.values());
     }
@@ -83,7 +86,7 @@ public final class Hints implements HintLog, LogUser {
         return new HintRewrite(book);
     }
 
-    // --- the interface ---
+    // --- hint operations ---
 
     @Override
     public void append(
@@ -143,7 +146,7 @@ public final class Hints implements HintLog, LogUser {
 
             @Override
             public void refused(LogEntry.Refusal why) {
-                log.debug("Hints of a store were not given up: {}", why);
+                log.debug("The log rejected a hint acknowledgement: {}", why);
             }
         };
         entries.append(LogEntry.of(HintType.HINT_DONE, entries.owner(), 0, 0, payload, end))
@@ -153,7 +156,8 @@ public final class Hints implements HintLog, LogUser {
     @Override
     public void page(long target, long after, int maxHints, Loop caller, Consumer<PageResult> done) {
         if (maxHints < 1 || maxHints > MAX_PAGE) {
-            throw new IllegalArgumentException("maxHints " + maxHints + ": 1.." + MAX_PAGE + " are allowed");
+            throw new IllegalArgumentException(
+                    "maxHints " + maxHints + " is invalid: must be between 1 and " + MAX_PAGE);
         }
         loop.post(() -> pageNow(target, after, maxHints, result -> caller.post(() -> done.accept(result))));
     }
@@ -162,7 +166,7 @@ public final class Hints implements HintLog, LogUser {
 
     private void pageNow(long target, long after, int maxHints, Consumer<PageResult> done) {
         if (!recovered) {
-            done.accept(new PageResult.CannotSay("the log is still being read for hints"));
+            done.accept(new PageResult.CannotSay("hints are still being recovered from the log"));
             return;
         }
         List<Wanted> wanted = new ArrayList<>();
@@ -178,11 +182,11 @@ public final class Hints implements HintLog, LogUser {
         if (wanted.isEmpty()) {
             done.accept(new Page(List.of(), after, Set.of(), true));
         } else if (!readers.offer(() -> done.accept(readPage(target, wanted, last)))) {
-            done.accept(new PageResult.CannotSay("too many reads wait for the disk"));
+            done.accept(new PageResult.CannotSay("the disk read queue is full"));
         }
     }
 
-    /** On a reader thread. */
+    /** Runs on a reader thread. */
     private PageResult readPage(long target, List<Wanted> wanted, boolean last) {
         List<Hint> hints = new ArrayList<>();
         Set<Integer> lost = new TreeSet<>();
@@ -193,7 +197,7 @@ public final class Hints implements HintLog, LogUser {
                 when isHint(entry, target, kept) ->
                     hints.add(new Hint(
                             each.id, kept.partition(), HintPayload.key(entry), HintPayload.record(entry), kept.hlc()));
-                case StoredEntry _ -> lose(kept, "another entry lies at " + kept.at(), lost);
+                case StoredEntry _ -> lose(kept, "found an unexpected entry at " + kept.at(), lost);
                 case LogReader.Corrupt(String why) -> lose(kept, why, lost);
                 case LogReader.Gone() -> {
                     return new PageResult.CannotSay("compaction moved the hints");
@@ -211,7 +215,7 @@ public final class Hints implements HintLog, LogUser {
     }
 
     private static void lose(HintBook.Kept hint, String why, Set<Integer> lost) {
-        log.error("A hint is lost: {}", why);
+        log.error("Skipping a corrupt hint: {}", why);
         lost.add(hint.partition());
     }
 

@@ -1,6 +1,8 @@
 /**
- * Writes that other stores missed, kept in this store's log until those have them. {@link io.kvcluster.node.storage.hints.HintLog} is the
- * interface; room {@code repair} decides what is kept and when it is replayed.
+ * Storage for hinted handoff: writes that other stores missed stay in this store's log until they are delivered.
+ *
+ * <p>{@link io.kvcluster.node.storage.hints.HintLog} is the interface and may be called on any loop. The log loop owns
+ * the state. Package {@code repair} decides which writes become hints and when they are replayed.
  */
 @NullMarked
 package io.kvcluster.node.storage.hints;

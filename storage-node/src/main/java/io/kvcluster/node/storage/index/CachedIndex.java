@@ -10,23 +10,24 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the entries that are in use on the heap, in front of an index in files, and writes changed ones out later: a key that
- * is written often costs one put for many. That loses nothing: a file is trusted only after {@link #close}, which writes out all,
- * and otherwise rebuilt from the log. Bounded in entries, bytes and changed entries; one not used for long goes first.
+ * A write-back heap cache in front of a file index, so that many writes of a hot key cost one put to the file.
+ *
+ * <p>Delaying the writes is safe: the file is trusted only after {@link #close} has flushed them, and is otherwise
+ * rebuilt from the log. The cache is bounded by entries, bytes and dirty entries, and eviction approximates LRU.
  */
 final class CachedIndex implements Index {
     private final Index file;
     private final EntryTable entries = new EntryTable();
-    /** Rows to write out, in the order of their first change; one that is no longer changed is passed over. */
+    /** Dirty rows in the order of their first change. Rows that have become clean are skipped. */
     private final ArrayDeque<Integer> changed = new ArrayDeque<>();
 
     private final Bounds bounds;
 
-    /** @param changed entries that may wait to be written out */
+    /** @param changed maximum number of dirty entries */
     record Bounds(int entries, int changed, long bytes) {
-        /** An entry of a usual key is no smaller; smaller ones are bounded by their number. */
+        /** Minimum size of an entry with a typical key. Smaller entries are bounded by their count. */
         private static final int USUAL_BYTES = 160;
-        /** An orderly end writes out what waits, about 10 us for each. */
+        /** Bounds the flush at graceful shutdown, which takes about 10 us per entry. */
         private static final int MOST_CHANGED = 32_768;
 
         static Bounds of(long heapBytes) {
@@ -139,7 +140,7 @@ final class CachedIndex implements Index {
         file.abandon();
     }
 
-    /** Entries on the heap. */
+    /** Returns the number of cached entries. */
     int cached() {
         return entries.size();
     }

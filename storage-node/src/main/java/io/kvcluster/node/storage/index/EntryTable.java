@@ -7,13 +7,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Index entries by partition and key, in few places of memory: the numbers of an entry lie side by side in a row, its key and metadata in one
- * array. Operations on keys at random wait for memory more than for anything else; and what is written again leaves nothing for the
- * garbage collector.
+ * A hash table of index entries by partition and key, laid out for memory locality, because cache misses dominate the
+ * cost of random key access. The numeric fields of an entry form one row of a long array, and its key and metadata
+ * share one byte array. Updates happen in place and produce no garbage.
  */
 final class EntryTable {
     static final int NONE = -1;
-    /** What a row costs beside key and metadata. */
+    /** Memory overhead of a row, excluding key and metadata. */
     static final int ROW_BYTES = 80;
 
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
@@ -25,7 +25,7 @@ final class EntryTable {
     private static final int LENGTH = 2;
     /** Hash, and length of the key. */
     private static final int KEY = 3;
-    /** The next row of the same bucket or, of a free row, the next free one; and flags. */
+    /** The next row in the bucket or in the free list, and the flags. */
     private static final int NEXT = 4;
 
     private static final long USED = 1;
@@ -51,7 +51,7 @@ final class EntryTable {
         return bytes;
     }
 
-    /** The row, or {@link #NONE}. */
+    /** Returns the key's row, or {@link #NONE}. */
     int find(int partition, Key key) {
         int hash = hash(partition, key);
         for (int row = buckets[hash & (buckets.length - 1)] - 1; row != NONE; row = high(row, NEXT)) {
@@ -70,7 +70,7 @@ final class EntryTable {
         return Arrays.equals(text(row), 0, low(row, KEY), key, 0, key.length);
     }
 
-    // --- a row
+    // --- row access ---
 
     int partition(int row) {
         return low(row, LENGTH);
@@ -105,7 +105,7 @@ final class EntryTable {
         rows[row * LONGS + LENGTH] = both(at.length(), low(row, LENGTH));
     }
 
-    /** It was hit: {@link #next} spares it once. */
+    /** Records a hit, which makes {@link #next} skip the row once. */
     void use(int row) {
         rows[row * LONGS + NEXT] |= USED;
     }
@@ -122,9 +122,9 @@ final class EntryTable {
         rows[row * LONGS + NEXT] &= ~CHANGED;
     }
 
-    // --- rows come and go
+    // --- insertion and eviction ---
 
-    /** The key has none yet. */
+    /** Adds a row for a key that is not in the table, and returns it. */
     int add(int partition, Key key, IndexEntry entry) {
         int row = free;
         if (row != NONE) {
@@ -168,9 +168,12 @@ final class EntryTable {
         free = row;
     }
 
-    /** The row that goes next: one that was not used since the last look at it (CLOCK, Corbató 1968). Never when empty. */
+    /**
+     * Returns the next row to evict: one that was not used since it was last examined (CLOCK, Corbató 1968). The table
+     * must not be empty.
+     */
     int next() {
-        Invariant.check(size > 0, "only a cache that holds something gives something up");
+        Invariant.check(size > 0, "cannot evict from an empty cache");
         while (true) {
             hand = (hand + 1) % begun;
             if (texts[hand] != null) {

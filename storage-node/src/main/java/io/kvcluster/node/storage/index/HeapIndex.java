@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** An index of sorted maps. */
+/** An in-memory index with one sorted map per partition. */
 final class HeapIndex implements Index {
     private final Map<Integer, TreeMap<Key, IndexEntry>> partitions = new HashMap<>();
 
@@ -75,7 +75,6 @@ final class HeapIndex implements Index {
     @Override
     public void abandon() {}
 
-    /** Makes them. */
     static final class Factory implements IndexFactory {
         @Override
         public boolean outlivesTheProcess() {
@@ -89,7 +88,7 @@ final class HeapIndex implements Index {
 
         @Override
         public Index open(String file, Set<Integer> partitions) {
-            throw new IllegalStateException("an index on the heap does not outlive its process");
+            throw new IllegalStateException("a heap index is not persistent and cannot be reopened");
         }
     }
 }

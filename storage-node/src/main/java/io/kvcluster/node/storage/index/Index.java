@@ -8,39 +8,39 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Key to entry, sorted, for the partitions of one loop, which alone calls it. It is a cache of the log: any
- * {@link RuntimeException} from it means that it is thrown away and rebuilt.
+ * A sorted map from key to {@link IndexEntry} for the partitions of one core loop. Confined to that loop. The index is
+ * a cache of the log: if it throws a {@link RuntimeException}, the store discards and rebuilds it.
  */
 public interface Index {
     @Nullable
     IndexEntry get(int partition, Key key);
 
-    /** Returns where the record lay until now. */
+    /** Stores the entry and returns the key's previous location, or null if it had none. */
     @Nullable
     Location put(int partition, Key key, IndexEntry entry);
 
-    /** Up to {@code limit} entries with keys greater than {@code after}, in key order. */
+    /** Returns up to {@code limit} rows with keys greater than {@code after}, in key order. */
     List<Row> page(int partition, Optional<Key> after, int limit);
 
     void remove(int partition, Key key);
 
-    /** Fills a partition that was never touched, from keys in ascending order. */
+    /** Starts a bulk load of a partition that has not been accessed yet. Keys must be added in ascending order. */
     Load load(int partition);
 
-    /** Makes room ahead of need; called now and then. {@code background} may be given work that blocks. */
+    /** Preallocates space. Called periodically; blocking work runs on {@code background}. */
     void growAhead(Executor background);
 
-    /** Writes everything out and gives the file back. */
+    /** Flushes all entries and closes the file. */
     void close();
 
-    /** Gives the file back as it is: nobody will open it again. Writes nothing, for that may be what failed. */
+    /** Closes a file that will not be reopened. Does not flush, because writing may have caused the failure. */
     void abandon();
 
-    /** A load of one partition. */
+    /** A bulk load of one partition. */
     interface Load {
         void put(Key key, IndexEntry entry);
 
-        /** The partition may be used now. */
+        /** Completes the load and makes the partition usable. */
         void finish();
     }
 }

@@ -4,7 +4,7 @@ import io.kvcluster.node.storage.log.Location;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** What an index holds for a key. */
+/** The LSN, location and metadata of a key's newest record. */
 public record IndexEntry(long lsn, Location at, byte[] meta) {
     private static final int FIXED = 20;
 

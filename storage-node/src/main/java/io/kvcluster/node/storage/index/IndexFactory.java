@@ -3,19 +3,19 @@ package io.kvcluster.node.storage.index;
 import io.kvcluster.node.seams.FileDisk;
 import java.util.Set;
 
-/** Makes the indexes of a store. File names are those of the store's disk. */
+/** Creates the indexes of a store. File names are relative to the data directory. */
 public interface IndexFactory {
     /**
-     * In files that outlive the process.
+     * Returns a factory for persistent MapDB indexes.
      *
-     * @param heapBytes what the entries in use of one index, that is of one core loop, may take of the heap
-     * @param loops how many grow beside each other
+     * @param heapBytes heap budget for the cached entries of each index
+     * @param loops number of core loops, whose indexes share the space reserved for growth
      */
     static IndexFactory mapDb(FileDisk disk, long heapBytes, int loops) {
         return new MapDbIndex.Factory(disk, CachedIndex.Bounds.of(heapBytes), loops);
     }
 
-    /** Of a store with one loop. */
+    /** Returns a MapDB factory for a store with one core loop. */
     static IndexFactory mapDb(FileDisk disk, long heapBytes) {
         return mapDb(disk, heapBytes, 1);
     }
@@ -25,17 +25,23 @@ public interface IndexFactory {
         return MapDbIndex.growthBytes(loops);
     }
 
-    /** On the heap: rebuilt at each start. For the simulation, and as the naive twin. */
+    /**
+     * Returns a factory for in-memory indexes, which are rebuilt at each start. Used in simulations and as a reference
+     * in tests.
+     */
     static IndexFactory heap() {
         return new HeapIndex.Factory();
     }
 
-    /** True when {@link #open} can find what a process before this one wrote. */
+    /** Returns true if {@link #open} can reopen an index that an earlier process wrote. */
     boolean outlivesTheProcess();
 
-    /** An empty one. The file does not exist. */
+    /** Creates an empty index. The file must not exist. */
     Index create(String file);
 
-    /** One that was closed in order, with these partitions. May throw anything, or never return, when the file is damaged. */
+    /**
+     * Opens an index that was closed gracefully and holds these partitions. If the file is damaged, this may throw
+     * anything or never return.
+     */
     Index open(String file, Set<Integer> partitions);
 }

@@ -25,14 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One memory-mapped MapDB file, one tree per partition. No transactions: MapDB's own log is not replayed at open, and the file is
- * only trusted after an orderly close anyway. MapDB extends the file by zero-filling and syncing on the calling thread; to keep
- * that off the loop the volume is made here, and extended ahead of need by a background thread.
+ * An index in one memory-mapped MapDB file, with one tree per partition.
+ *
+ * <p>Transactions are disabled: MapDB does not replay its own log on open, and the file is trusted only after a
+ * graceful shutdown anyway. MapDB extends its file by zero-filling and syncing on the calling thread. To keep that off
+ * the event loop, this class creates the volume itself and extends it in advance on a background thread.
  */
 final class MapDbIndex implements Index {
     private static final Logger log = LoggerFactory.getLogger(MapDbIndex.class);
     private static final int SLICE_SHIFT = 22;
-    /** Of all loops together: the store keeps free what their next growth takes, twice as much. */
+    /** Slices preallocated across all core loops. The store reserves twice this space for their next growth. */
     private static final int SLICES_AHEAD = 8;
 
     private final long aheadBytes;
@@ -54,12 +56,12 @@ final class MapDbIndex implements Index {
         store = (StoreDirect) db.getStore();
     }
 
-    /** How far one loop's index grows ahead of need. */
+    /** Returns the bytes that one core loop's index preallocates. */
     private static long aheadBytes(int loops) {
         return (long) Math.max(1, SLICES_AHEAD / loops) << SLICE_SHIFT;
     }
 
-    /** What the next growth of all of them may take. */
+    /** Returns the disk space that the next growth of all indexes may need. */
     static long growthBytes(int loops) {
         return 2 * aheadBytes(loops) * loops;
     }
@@ -82,12 +84,15 @@ final class MapDbIndex implements Index {
         return guarded(() -> IndexEntry.placeOf(entry(of(partition).put(key.bytes(), entry.encode()))));
     }
 
-    /** A damaged tree also shows as an assertion, an endless descent, or a fault of the mapped memory: all mean the same. */
+    /**
+     * Converts the errors that a damaged file can cause (a failed assertion, endless recursion or a fault in mapped
+     * memory) to an exception.
+     */
     private static <T extends @Nullable Object> T guarded(Supplier<T> access) {
         try {
             return access.get();
         } catch (AssertionError | StackOverflowError | InternalError broken) {
-            throw new IllegalStateException("the index file is damaged or its disk full", broken);
+            throw new IllegalStateException("the index file is damaged or the disk is full", broken);
         }
     }
 
@@ -148,8 +153,9 @@ final class MapDbIndex implements Index {
                 try {
                     volume.ensureAvailable(wanted + aheadBytes);
                 } catch (RuntimeException missed) {
-                    // Closed meanwhile, or no space: then the loop's own growth meets it, where it is answered.
-                    log.debug("Index was not extended ahead of need: {}", missed.toString());
+                    // The index was closed or the disk is full. The loop handles a full disk when it has to grow the
+                    // file itself.
+                    log.debug("Failed to preallocate space for the index file: {}", missed.toString());
                 } finally {
                     growing.set(false);
                 }
@@ -175,7 +181,6 @@ final class MapDbIndex implements Index {
         volume.close();
     }
 
-    /** Makes them. */
     static final class Factory implements IndexFactory {
         private final FileDisk disk;
         private final CachedIndex.Bounds onHeap;

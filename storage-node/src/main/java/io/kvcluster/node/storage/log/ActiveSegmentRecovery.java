@@ -5,9 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
- * Tells the unsynced tail of the last segment from corruption. LSNs are dense, so that a record that is missing is known by its
- * LSN: at or below the greatest durable LSN that any group names, it was durable and is lost (corruption); above it, it was part
- * of the tail, where pages reach the disk in any order and valid records after invalid ones are normal.
+ * Distinguishes the unsynced tail of the last segment from corruption.
+ *
+ * <p>LSNs have no gaps, so a missing entry is identified by its LSN. If that LSN is at or below the highest durable LSN
+ * in any batch header, a durable entry was lost, which is corruption. Otherwise the entry was in the unsynced tail.
+ * Pages of the tail reach the disk in any order, so valid entries may follow invalid ones there.
  */
 final class ActiveSegmentRecovery implements SegmentScan.Visitor {
     private final long firstLsn;
@@ -18,10 +20,10 @@ final class ActiveSegmentRecovery implements SegmentScan.Visitor {
     private int durableEnd = SegmentHeader.BYTES;
     private int end = SegmentHeader.BYTES;
     private int invalidAfter = SegmentHeader.BYTES;
-    /** Found, and not yet known durable. */
+    /** Valid entries that are not yet known to be durable. */
     private final ArrayDeque<Head> tail = new ArrayDeque<>();
 
-    /** @param firstLsn the segment's first. @param durableLsn what its header names. @param hlcFloor likewise */
+    /** All arguments come from the segment header. */
     ActiveSegmentRecovery(long firstLsn, long durableLsn, long hlcFloor) {
         this.firstLsn = firstLsn;
         this.durableLsn = durableLsn;
@@ -42,7 +44,7 @@ final class ActiveSegmentRecovery implements SegmentScan.Visitor {
             }
             return;
         }
-        Invariant.check(head.lsn() > lastLsn, "LSNs ascend within a segment");
+        Invariant.check(head.lsn() > lastLsn, "LSNs must ascend within a segment");
         lastLsn = head.lsn();
         tail.add(head);
         settle();
@@ -61,7 +63,7 @@ final class ActiveSegmentRecovery implements SegmentScan.Visitor {
         }
     }
 
-    /** The greatest LSN that was known durable; at least the one before the segment's first. */
+    /** Returns the highest LSN known to be durable, at least the LSN before the segment's first. */
     long durableLsn() {
         return Math.max(durableLsn, firstLsn - 1);
     }
@@ -70,37 +72,37 @@ final class ActiveSegmentRecovery implements SegmentScan.Visitor {
         return hlcFloor;
     }
 
-    /** The last valid record's, or the one before the segment's first. */
+    /** Returns the LSN of the last valid entry, or the LSN before the segment's first if there is none. */
     long lastLsn() {
         return lastLsn;
     }
 
-    /** Where the durable part ends. */
+    /** Returns the offset at which the durable part ends. */
     int durableEnd() {
         return durableEnd;
     }
 
-    /** Where the last valid record ends. */
+    /** Returns the offset at which the last valid entry ends. */
     int end() {
         return end;
     }
 
-    /** Durable records of this segment that are not there any more. */
+    /** Returns the number of durable entries that are missing from this segment. */
     long durableMissing() {
         return durableLsn() - (firstLsn - 1) - durableFound;
     }
 
-    /** Valid records that are not known durable. */
+    /** Returns the number of valid entries that are not known to be durable. */
     long tailFound() {
         return tail.size();
     }
 
-    /** Something was written after the durable part and is not valid. */
+    /** Returns true if data written after the durable part is invalid or missing. */
     boolean tailLost() {
         return invalidAfter > durableEnd || lastLsn - durableLsn() > tail.size();
     }
 
-    /** Everything that was ever written to the segment is there. */
+    /** Returns true if no loss was detected in either the durable part or the tail. */
     boolean isWhole() {
         return durableMissing() == 0 && !tailLost();
     }

@@ -1,22 +1,26 @@
 package io.kvcluster.node.storage.log;
 
 /**
- * How compaction works. The larger the log is by what is live, the faster: see {@link #urgency}.
+ * Compaction thresholds and rate. The rate rises with space amplification, the ratio of sealed bytes to live bytes; see
+ * {@link #urgency}.
  *
- * @param belowLivePercent a sealed segment of which less is live is rewritten, 1..90
- * @param bytesPerSecond of segments that are read for it while the log is small by what is live
- * @param restBytes a log of so many bytes is left alone, but for segments of which next to nothing is live; less on a small disk
+ * @param belowLivePercent a sealed segment is compacted when its live percentage is below this value, 1..90
+ * @param bytesPerSecond rate at which segments are read while space amplification is low
+ * @param restBytes up to this log size, only nearly empty segments are compacted; reduced on a small disk
  */
 public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long restBytes) {
-    /** With less space than the reserve, whatever is less live than this is rewritten. */
+    /** Live-percentage threshold while free space is below the reserve. */
     static final int SHORT_OF_SPACE_PERCENT = 90;
 
-    /** While the log is {@link #PRESSED_AMPLIFICATION} times what is live, so that segments at the usual limit do not keep it there. */
+    /**
+     * Live-percentage threshold at {@link #PRESSED_AMPLIFICATION}. Segments just above the normal threshold would
+     * otherwise keep the amplification that high.
+     */
     static final int PRESSED_PERCENT = 65;
 
     /**
-     * Sealed segments by what is live of them. The later a segment is rewritten the less of it is live, so it is calm as long as the
-     * bound of 2 is far.
+     * Space amplification up to which compaction runs at its base rate. A segment that is compacted later has less live
+     * data to relocate, so the rate stays low while amplification is far from its bound of 2.
      */
     static final double CALM_AMPLIFICATION = 1.55;
 
@@ -26,7 +30,7 @@ public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long r
     private static final int NEXT_TO_NOTHING_PERCENT = 5;
     private static final int REST_SHARE_OF_DISK = 32;
 
-    /** The values of production. */
+    /** Production defaults. */
     public static final CompactionBounds USUAL = new CompactionBounds(50, 32L << 20, 192L << 20);
 
     public CompactionBounds {
@@ -35,19 +39,19 @@ public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long r
         LogConfig.range("compaction.restBytes", restBytes, 0, 1L << 40);
     }
 
-    /** However small the log is, it is compacted. */
+    /** Creates bounds that compact a log of any size. */
     public CompactionBounds(int belowLivePercent, long bytesPerSecond) {
         this(belowLivePercent, bytesPerSecond, 0);
     }
 
-    /** How many bytes of sealed segments are left alone on a disk of this size. */
+    /** Returns the total size of sealed segments up to which only nearly empty ones are compacted on this disk. */
     long rest(long diskBytes) {
         return Math.min(restBytes, diskBytes / REST_SHARE_OF_DISK);
     }
 
     /**
-     * By how much the usual pace is multiplied: evenly from 1 at {@link #CALM_AMPLIFICATION} to the greatest at
-     * {@link #PRESSED_AMPLIFICATION}. So the pace settles where it gives back what writes take, whatever their rate.
+     * Returns the multiplier for the base rate. It rises linearly from 1 at {@link #CALM_AMPLIFICATION} to its maximum
+     * at {@link #PRESSED_AMPLIFICATION}, so that compaction settles at a rate that matches the write rate.
      */
     static double urgency(long sealedBytes, long liveBytes) {
         if (sealedBytes <= CALM_AMPLIFICATION * liveBytes) {
@@ -58,7 +62,11 @@ public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long r
         return 1 + (MAX_URGENCY - 1) * Math.min(1, debt);
     }
 
-    /** Segments of which less is live are rewritten now. @param rests {@link #rest} says that the log may be left alone */
+    /**
+     * Returns the live percentage below which a segment is compacted now.
+     *
+     * @param rests whether the log is no larger than {@link #rest}
+     */
     int limitPercent(boolean shortOfSpace, boolean rests, double urgency) {
         if (shortOfSpace) {
             return SHORT_OF_SPACE_PERCENT;

@@ -15,21 +15,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One segment's way out of the log. Its state is owned by the log's loop; a worker reads, users of the log judge:
+ * Compacts one segment. The log loop owns the state, a worker reads the segment, and the log users decide which entries
+ * are live.
  * <ol>
- *   <li>slice by slice their live entries are appended again; each user names the copy when that is durable ({@link SegmentRewrite});
- *   <li>what is not live is appended again if it still hides something in another segment;
- *   <li>when nothing names the segment any more, {@link Ties#end} hears that it may go.
+ * <li>Live entries are relocated, one slice of the segment at a time. Each user switches to the new location once it is
+ * durable ({@link SegmentRewrite}).
+ * <li>Dead entries are relocated if they still shadow an entry in another segment.
+ * <li>When no user references the segment, {@link Ties#end} reports that it can be removed.
  * </ol>
- * Anything unexpected ends the round and leaves the segment: the copies that were made are the live ones, the rest lies where it lay.
+ *
+ * <p>Any error aborts the round and leaves the segment in place. Entries that were already relocated stay live at their
+ * new location.
  */
 final class CompactionRound {
     private static final int SLICE_BYTES = 256 << 10;
     private static final int KEPT_PER_SLICE = 256;
     private static final String CLOSING = "the store is closing";
-    private static final String ONE_TASK = "a round has one task at a time";
+    private static final String ONE_TASK = "a compaction round must have only one worker task at a time";
 
-    /** What a round works with. */
+    /** The compactor's services and callbacks for a round. */
     interface Ties {
         Worker worker();
 
@@ -43,34 +47,38 @@ final class CompactionRound {
 
         Log.View view();
 
-        /** On the log's own account. */
+        /** Starts a relocation that is owned by the log loop. */
         Copies copies(Consumer<Copies.Result> done);
 
-        /** Live bytes by segment; empty when a user cannot say. */
+        /** Reports live bytes by segment, or empty if any user cannot count them now. */
         void liveBytes(Consumer<Optional<Map<Integer, Long>>> answer);
 
-        /** Summaries that are known; the round adds those that it makes. */
+        /** Returns the cache of segment summaries. The round adds the summaries that it builds. */
         Map<Integer, SegmentSummary> summaries();
 
-        /** True when the round shall end without its goal. */
+        /** Returns true if the round must abort. */
         boolean stopped();
 
-        /** How many slices may be on their way through users and log. */
+        /** Returns the maximum number of slices in flight. */
         int slicesAtOnce();
 
-        /** How long to wait after so many bytes. */
+        /** Returns the rate-limiting delay after reading the given number of bytes. */
         long pauseNanos(int bytes);
 
-        /** A copy of something that no user calls live is durable: it counts as live. */
+        /** Records that a dead entry was retained and is durable at this location. It now counts as live. */
         void kept(Location at);
 
         void rewritten(long bytes);
 
-        /** @param why it did not reach its goal, null when the segment may go */
+        /**
+         * Finishes the round.
+         *
+         * @param why the reason for an abort, or null if the segment can be removed
+         */
         void end(@Nullable String why);
     }
 
-    /** @param bytes in which the entries lie */
+    /** A part of the segment. The entries point into {@code bytes}. */
     private record Slice(ByteBuffer bytes, List<StoredEntry> entries) {}
 
     private record Part(Collection<? extends EntryType> types, SegmentRewrite rewrite) {}
@@ -99,7 +107,7 @@ final class CompactionRound {
         return victim;
     }
 
-    /** Bytes of the segment that were written once and cannot be read now; known when the round has ended. */
+    /** Returns the corrupt byte ranges of the segment. Complete once the round has finished. */
     List<int[]> invalid() {
         return invalid;
     }
@@ -108,13 +116,13 @@ final class CompactionRound {
         return parts.stream().anyMatch(part -> part.rewrite.isOutdated());
     }
 
-    // --- what is live ---
+    // --- step 1: relocate live entries ---
 
     void begin() {
         advance();
     }
 
-    /** Reads the next slice, goes on to the next step, or ends: whatever the state allows. */
+    /** Reads more slices, moves on to step 2 or aborts, depending on the current state. */
     private void advance() {
         if (why != null || ties.stopped()) {
             if (open == 0 && !reading && !pausing) {
@@ -144,7 +152,7 @@ final class CompactionRound {
                 ties.loop().post(() -> sliced(slices, notAll));
             } catch (IOException failed) {
                 ties.loop().post(() -> {
-                    abort("the disk: " + failed);
+                    abort("failed to read the segment: " + failed);
                     sliced(slices, false);
                 });
             }
@@ -152,7 +160,7 @@ final class CompactionRound {
         Invariant.check(accepted, ONE_TASK);
     }
 
-    /** What users have in the segment; the log's own marks are worth nothing in a sealed one. */
+    /** Collects the users' entries. Control entries of a sealed segment are no longer needed. */
     private record Collecting(LogFormat format, List<StoredEntry> entries, List<int[]> ranges)
             implements SegmentScan.Visitor {
         @Override
@@ -208,7 +216,7 @@ final class CompactionRound {
         why = why == null ? reason : why;
     }
 
-    // --- what hides something ---
+    // --- step 2: retain dead entries that shadow others ---
 
     private void survivors() {
         if (parts.stream().noneMatch(part -> part.rewrite.isUndecided())) {
@@ -293,28 +301,28 @@ final class CompactionRound {
     }
 
     private IOException changed() {
-        return new IOException("an entry of segment " + victim.number() + " is not what it was a moment ago");
+        return new IOException("an entry of segment " + victim.number() + " changed during compaction");
     }
 
-    // --- the end ---
+    // --- step 3: verify ---
 
-    /** Nothing names the segment any more. */
+    /** Finishes the round, successfully only if no user still references the segment. */
     private void check() {
         ties.liveBytes(answer -> goOn(() -> {
             if (answer.isEmpty()) {
                 ties.end("an index is being rebuilt");
             } else if (answer.get().getOrDefault(victim.number(), 0L) > 0) {
-                ties.end("records that are live cannot be read");
+                ties.end("the segment holds live records that cannot be read");
             } else {
                 ties.end(null);
             }
         }));
     }
 
-    // --- steps ---
+    // --- worker tasks ---
 
     private interface Work {
-        /** Blocks; returns what goes on with the log's loop. */
+        /** Runs on the worker and may block. Returns the continuation for the log loop. */
         Runnable run() throws IOException;
     }
 
@@ -328,7 +336,7 @@ final class CompactionRound {
                 Runnable next = work.run();
                 ties.loop().post(() -> goOn(next));
             } catch (IOException failed) {
-                ties.loop().post(() -> ties.end("the disk: " + failed));
+                ties.loop().post(() -> ties.end("failed to read the log: " + failed));
             }
         });
         Invariant.check(accepted, ONE_TASK);

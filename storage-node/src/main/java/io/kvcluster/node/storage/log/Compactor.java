@@ -19,28 +19,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives back the space of entries that are not live any more (ADR 10). About once a second it asks the log's users what is live in which segment;
- * the sealed segment with the smallest live part, when that is below the limit, goes through a {@link CompactionRound}, one at a
- * time and at a rate that grows with what there is to give back. Then the segment leaves the log, in this order, so that it may end anywhere:
+ * Reclaims the space of dead entries (ADR 10). Owned by the log loop.
+ *
+ * <p>About once a second, the compactor collects the live bytes per segment from the log users. If the sealed segment
+ * with the lowest live ratio is below the threshold, it runs a {@link CompactionRound}. One round runs at a time, at a
+ * rate that grows with the reclaimable space. The segment is then removed in an order that is safe against a crash at
+ * any point:
  * <ol>
- *   <li>all copies are durable and no user names the segment, or read it again meanwhile;
- *   <li>{@link SegmentGaps} says durably that it is gone;
- *   <li>its files are deleted when no reader holds them.
+ * <li>All relocated entries are durable, and no user references the segment or has reread the log during the round.
+ * <li>{@link SegmentGaps} durably records the removal.
+ * <li>The segment's files are deleted after the last reader has released them.
  * </ol>
- * Owned by the log's loop.
  */
 final class Compactor implements CompactionRound.Ties {
     private static final Logger log = LoggerFactory.getLogger(Compactor.class);
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
-     * Slices on their way at once at the greatest urgency. Each waits in the queues of loops and log, so under load more have to be
-     * on their way for the same pace; what is live of them is what a client's write waits behind at most.
+     * Slices in flight at maximum urgency. Each slice waits in the queues of the core loops and the log, so the same
+     * rate needs more slices under load. Their live bytes bound the compaction data that can be queued ahead of a
+     * client's write.
      */
     private static final int MOST_SLICES = 32;
 
     private static final long DAMAGED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** @param files the worker that makes, indexes and deletes segments. @param owner number of the log's loop among the owners of entries */
+    /**
+     * Dependencies of the compactor.
+     *
+     * @param files the worker that creates, indexes and deletes segment files
+     * @param owner the owner index of the log loop; see {@link Log#owner}
+     */
     record Setup(
             CompactionBounds bounds,
             Disk disk,
@@ -56,7 +64,7 @@ final class Compactor implements CompactionRound.Ties {
 
     private final Setup setup;
     private final Map<Integer, SegmentSummary> summaries = new HashMap<>();
-    /** Bytes of copies that hide something and that no user calls live, by segment. */
+    /** Bytes of dead entries that were retained because they shadow other entries, by segment. */
     private final Map<Integer, Long> kept = new HashMap<>();
 
     private final Map<Integer, Long> leftAloneUntil = new HashMap<>();
@@ -84,12 +92,16 @@ final class Compactor implements CompactionRound.Ties {
         return report;
     }
 
-    /** On the loop; so is all that follows. */
+    /** Starts the periodic check. This and the following methods run on the log loop. */
     void start() {
         setup.loop.after(LOOK_NANOS, this::look);
     }
 
-    /** Begins no more; {@code quiet} runs when nothing of it is under way that changes files. */
+    /**
+     * Stops compaction.
+     *
+     * @param quiet runs when no compaction work that changes files is in progress
+     */
     void stop(Runnable quiet) {
         stopped = true;
         whenQuiet = quiet;
@@ -105,7 +117,7 @@ final class Compactor implements CompactionRound.Ties {
         }
     }
 
-    // --- which segment ---
+    // --- segment selection ---
 
     private void look() {
         if (stopped) {
@@ -122,7 +134,7 @@ final class Compactor implements CompactionRound.Ties {
         if (stopped) {
             return;
         }
-        // Of segments that are sealed before users are asked: all that was appended to them has reached the users then.
+        // List the sealed segments before querying the users, so that their counts cover every entry in these segments.
         List<Sealed> segments = view().sealed();
         liveBytes(answer -> answer.ifPresent(live -> counted(segments, live)));
     }
@@ -198,14 +210,14 @@ final class Compactor implements CompactionRound.Ties {
         report = new CompactionReport(rounds, aborted, rewrittenBytes, freedBytes, sealedBytes, liveBytes);
     }
 
-    // --- the end of a round ---
+    // --- segment removal ---
 
     @Override
     public void end(@Nullable String why) {
         CompactionRound ended = round;
         round = null;
         if (ended == null) {
-            throw new IllegalStateException("a round ends once");
+            throw new IllegalStateException("no compaction round is in progress");
         }
         Sealed victim = ended.victim();
         if (why != null) {
@@ -216,7 +228,7 @@ final class Compactor implements CompactionRound.Ties {
                 }
             }
         } else if (ended.isOutdated()) {
-            aborted++; // the next round sees what is named now
+            aborted++; // the next round uses the rebuilt index
         } else {
             remove(victim);
         }
@@ -239,8 +251,9 @@ final class Compactor implements CompactionRound.Ties {
     }
 
     /**
-     * What leaves is no part of the log any more; its files go when that is durable. What leaves meanwhile goes into the next save:
-     * a save names all that left before, so that a segment is never gone while one is still there that left earlier.
+     * Persists the pending removals; the files are deleted once that is durable. Segments removed during a save go into
+     * the next one. Each save includes all earlier removals, so that a segment never disappears while one that was
+     * removed earlier is still part of the log.
      */
     private void save() {
         SegmentGaps now = gaps;
@@ -256,7 +269,9 @@ final class Compactor implements CompactionRound.Ties {
             now.save(setup.disk);
             return true;
         } catch (IOException failed) {
-            log.warn("Compacted segments stay until their removal can be noted", failed);
+            log.warn(
+                    "Failed to record the removal of compacted segments; their files are kept until a retry succeeds",
+                    failed);
             return false;
         }
     }
@@ -271,11 +286,13 @@ final class Compactor implements CompactionRound.Ties {
         for (Sealed segment : gone) {
             segment.segment().readers().retire(() -> {
                 if (!setup.files.offer(() -> delete(segment.segment()))) {
-                    log.warn("Segment {} is deleted at the next start", segment.number());
+                    log.warn(
+                            "Segment {} was not deleted because the file worker rejected the task; it will be deleted at the next start",
+                            segment.number());
                 }
             });
         }
-        // Behind the deletions, so that space is seen and an orderly end waits for them.
+        // Queued after the deletions, so that the space check sees their effect and a graceful shutdown waits for them.
         boolean accepted = setup.files.offer(() -> setup.loop.post(this::deleted));
         if (!accepted) {
             deleted();
@@ -297,11 +314,11 @@ final class Compactor implements CompactionRound.Ties {
             setup.disk.delete(SegmentFile.name(segment.number()));
             setup.disk.delete(SegmentFile.path(segment.number(), SegmentIndex.SUFFIX));
         } catch (IOException failed) {
-            log.warn("Segment {} is deleted at the next start", segment.number(), failed);
+            log.warn("Failed to delete segment {}; it will be deleted at the next start", segment.number(), failed);
         }
     }
 
-    // --- what a round asks ---
+    // --- services for the current round ---
 
     @Override
     public Worker worker() {

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries of a segment that is compacted, on their way into the log again. One loop owns it; it ends when {@link #end} was called and
- * everything that was begun has ended.
+ * Appends entries of a segment under compaction to the log again and tracks their completion. Owned by one event loop.
+ * Completes after {@link #end} has been called and all appends and subtasks have finished.
  */
 public final class Copies {
     private final LogWriter log;
@@ -18,7 +18,12 @@ public final class Copies {
     private long bytes;
     private @Nullable String why;
 
-    /** @param bytes that were appended. @param why not all could be done, or empty */
+    /**
+     * The outcome of a relocation.
+     *
+     * @param bytes bytes appended
+     * @param why the first failure, or empty on success
+     */
     public record Result(long bytes, Optional<String> why) {}
 
     Copies(LogWriter log, int owner, Consumer<Result> done) {
@@ -27,7 +32,7 @@ public final class Copies {
         this.done = done;
     }
 
-    /** Appends the entry again; {@code durable} hears where, if that goes well. */
+    /** Appends the entry again. On success, {@code durable} receives its new location. */
     public void add(StoredEntry entry, Consumer<Location> durable) {
         onTheWay++;
         LogEntry.End end = new LogEntry.End() {
@@ -40,14 +45,14 @@ public final class Copies {
 
             @Override
             public void refused(Refusal reason) {
-                fail("the log refuses: " + reason);
+                fail("the log rejected a relocated entry: " + reason);
                 end();
             }
         };
         log.append(LogEntry.copy(entry, owner, end)).ifPresent(end::refused);
     }
 
-    /** A part of it goes on elsewhere: {@link #ended} follows. */
+    /** Registers a subtask on another loop. Must be followed by one call of {@link #ended}. */
     public void begun() {
         onTheWay++;
     }
@@ -58,7 +63,7 @@ public final class Copies {
         end();
     }
 
-    /** The segment cannot go. */
+    /** Marks the relocation as failed, so that the segment is not removed. */
     public void fail(String reason) {
         why = why == null ? reason : why;
     }
@@ -67,7 +72,7 @@ public final class Copies {
         return why != null;
     }
 
-    /** The maker adds nothing more. */
+    /** Signals that the creator adds no more entries. */
     public void end() {
         if (--onTheWay == 0) {
             done.accept(new Result(bytes, Optional.ofNullable(why)));

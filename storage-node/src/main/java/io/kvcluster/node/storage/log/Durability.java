@@ -1,21 +1,30 @@
 package io.kvcluster.node.storage.log;
 
-/** When a write is acknowledged. */
+/** Determines when a write is acknowledged. */
 public sealed interface Durability {
-    /** After the fsync that covers it. */
+    /** Acknowledges a write after the fsync that covers it. */
     record Fsync() implements Durability {}
 
-    /** When it is written; an fsync follows each interval. A power cut loses up to one interval. @param millis 1..60,000 */
+    /**
+     * Acknowledges a write before its fsync, which runs periodically. A power loss can lose up to one interval of
+     * writes.
+     *
+     * @param millis the fsync interval, 1..60,000
+     */
     record Periodic(long millis) implements Durability {
         public Periodic {
             if (millis < 1 || millis > 60_000) {
-                throw new IllegalArgumentException(
-                        "durability Periodic:" + millis + ": 1..60000 milliseconds are allowed");
+                throw new IllegalArgumentException("durability Periodic:" + millis
+                        + " is invalid: the interval must be between 1 and 60000 milliseconds");
             }
         }
     }
 
-    /** @throws IllegalArgumentException unless the text is Fsync or Periodic:MILLIS */
+    /**
+     * Parses {@code Fsync} or {@code Periodic:MILLIS}.
+     *
+     * @throws IllegalArgumentException for any other text
+     */
     public static Durability parse(String text) {
         if (text.equals("Fsync")) {
             return new Fsync();
@@ -23,6 +32,6 @@ public sealed interface Durability {
         if (text.matches("Periodic:[0-9]{1,6}")) {
             return new Periodic(Long.parseLong(text.substring("Periodic:".length())));
         }
-        throw new IllegalArgumentException("durability " + text + ": Fsync or Periodic:MILLIS is allowed");
+        throw new IllegalArgumentException("durability " + text + " is invalid: must be Fsync or Periodic:MILLIS");
     }
 }

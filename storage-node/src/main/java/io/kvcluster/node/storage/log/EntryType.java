@@ -3,54 +3,58 @@ package io.kvcluster.node.storage.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an entry of the log is. Each user of the log has an enum of its own; {@link LogFormats} knows them all.
+ * The type of a log entry. Each log user defines its own enum; {@link LogFormats} registers all of them.
  *
- * <p><b>Must</b>: a code is on disk and never used for another type. 1, 6, 7 and 10 are the log's own ({@link LogMark}), 2 and 5 belong
- * to records, 3 and 4 to hints; 8 and 9 to Raft groups; 11 was never written.
+ * <p><b>Must</b>: codes are stored on disk and are never reused for another type. 1, 6, 7 and 10 are control entries
+ * ({@link LogMark}), 2 and 5 belong to records, 3 and 4 to hints, and 8 and 9 to Raft groups. 11 was never written.
  */
 public interface EntryType {
     byte code();
 
     /**
-     * The version of the segment's format that brought the type ({@link SegmentHeader#FORMAT}, which a new type raises). A segment that holds
-     * such an entry has at least that version: older software refuses it, and does not take the entry for damage.
+     * Returns the segment format version that introduced this type. A new type raises {@link SegmentHeader#FORMAT}. A
+     * segment that holds the entry has at least this version, so older software rejects the segment instead of treating
+     * the entry as corruption.
      */
     default int since() {
         return 1;
     }
 
-    /** Clients may be told to repeat it when the log is full; an entry of another type waits for space. */
+    /**
+     * Returns true if the entry is rejected when the queue or the disk is full, so that the client can retry. Other
+     * entries wait for space.
+     */
     default boolean refusable() {
         return false;
     }
 
-    /** With Periodic durability too it is durable before its end is told. */
+    /** Returns true if the entry is synced before its callback runs, even with Periodic durability. */
     default boolean forced() {
         return false;
     }
 
     /**
-     * Each rests on those before it. Pages of an unsynced tail reach the disk in any order: what follows a hole there was never acknowledged, and is
-     * given up.
+     * Returns true if each entry depends on the earlier ones. Pages of an unsynced tail reach the disk in any order.
+     * Such an entry after a hole in the tail was never acknowledged, and recovery discards it.
      */
     default boolean chained() {
         return false;
     }
 
     /**
-     * Its user looks for entries of this type alone after a start, and most segments have none: index files count them, so that those
-     * segments are passed over.
+     * Returns true if segment index files count entries of this type. This lets a user that scans for its entries at
+     * startup skip the many segments that have none.
      */
     default boolean counted() {
         return false;
     }
 
-    /** What the segment's index file says of the entry; null for nothing. */
+    /** Returns the entry's item for the segment index file, or null if it is not indexed. */
     default @Nullable IndexedEntry index(StoredEntry entry) {
         return null;
     }
 
-    /** What the segment's summary counts the entry under: by type and group it knows the first and the last LSN. */
+    /** Returns the key under which a {@link SegmentSummary} tracks the first and last LSN of entries of this type. */
     default long group(IndexedEntry entry) {
         return entry.partition();
     }

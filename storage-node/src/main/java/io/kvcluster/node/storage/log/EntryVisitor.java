@@ -2,7 +2,7 @@ package io.kvcluster.node.storage.log;
 
 import java.io.IOException;
 
-/** Hears what a segment holds, in the order of LSNs as entries lie there. */
+/** Receives the indexed entries of a segment in file order. */
 public interface EntryVisitor {
     void visit(IndexedEntry entry) throws IOException;
 }

@@ -4,7 +4,7 @@ import io.kvcluster.node.storage.log.LogEntry.Head;
 import io.kvcluster.node.storage.log.LogMark.GroupHead;
 import java.nio.ByteBuffer;
 
-/** Encodes one group: its head first, then entries, as they will lie in the segment from {@code offset} on. */
+/** Encodes one commit batch in its on-disk layout: the batch header, followed by the entries. */
 final class GroupBuffer {
     static final int HEAD_BYTES = LogFormat.size(LogMark.GROUP_BYTES);
 
@@ -32,12 +32,12 @@ final class GroupBuffer {
         return entries == 0;
     }
 
-    /** Bytes of the group so far, with its head. */
+    /** Returns the current size of the batch, including its header. */
     int bytes() {
         return buffer.position();
     }
 
-    /** True when the entry fits without a larger buffer. */
+    /** Returns true if the entry fits without growing the buffer. */
     boolean hasRoomFor(int payloadBytes) {
         return buffer.remaining() >= LogFormat.size(payloadBytes);
     }
@@ -49,7 +49,7 @@ final class GroupBuffer {
         return end(format, start, payloadBytes, entry.type(), entry.partition(), lsn, entry.hlc());
     }
 
-    /** An entry that lies in another segment. @param payload its bytes */
+    /** Adds a copy of an entry from another segment. */
     Head add(LogFormat format, Head head, long lsn, ByteBuffer payload) {
         int payloadBytes = payload.remaining();
         int start = begin(payloadBytes, lsn);
@@ -59,7 +59,7 @@ final class GroupBuffer {
 
     private int begin(int payloadBytes, long lsn) {
         if (!hasRoomFor(payloadBytes)) {
-            Invariant.check(isEmpty(), "only an entry that goes alone is larger than a group");
+            Invariant.check(isEmpty(), "an entry larger than the batch buffer must be alone in its batch");
             buffer = ByteBuffer.allocateDirect(HEAD_BYTES + LogFormat.size(payloadBytes))
                     .position(HEAD_BYTES);
         }
@@ -74,11 +74,15 @@ final class GroupBuffer {
     private Head end(LogFormat format, int start, int payloadBytes, EntryType type, int partition, long lsn, long hlc) {
         Invariant.check(
                 buffer.position() == start + LogFormat.HEADER + payloadBytes,
-                "a payload has the length that it announced");
+                "the payload length must equal the declared length");
         return format.close(buffer, start, offset + start, type, partition, lsn, hlc);
     }
 
-    /** The group's bytes. @param durableLsn known durable now */
+    /**
+     * Writes the batch header and returns the encoded batch.
+     *
+     * @param durableLsn the highest LSN that is durable before this batch is written
+     */
     ByteBuffer finish(LogFormat format, long durableLsn, long hlcFloor) {
         int end = buffer.position();
         buffer.position(LogFormat.HEADER);

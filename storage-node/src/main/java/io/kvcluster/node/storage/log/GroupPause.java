@@ -3,30 +3,40 @@ package io.kvcluster.node.storage.log;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether the log waits a moment for more entries before it writes a group. Each group costs an fsync, and wakes threads here and on the members
- * that wait for it. While processors are the limit, fewer and larger groups leave time for more requests, so that each is answered sooner. With
- * processor time to spare a pause would only be a delay.
+ * Decides whether the log waits briefly for more entries before it writes a commit batch.
+ *
+ * <p>Each batch costs an fsync and wakes threads on this node and on its peers. When CPU is the bottleneck, fewer and
+ * larger batches free CPU time and so reduce latency. With spare CPU time, a delay would only add latency.
  */
 final class GroupPause {
     static final long NANOS = TimeUnit.MICROSECONDS.toNanos(1_500);
 
-    /** Smaller groups are those of a few callers, who wait for them: no more would come meanwhile. */
+    /** Smaller batches come from a few callers that are waiting for them, so a delay would collect no more entries. */
     private static final int FEW = 3;
-    /** So many make a group worth its cost. */
+    /** A batch of this size is worth its cost without a delay. */
     private static final int MANY = 64;
 
     private static final double BUSY = 0.8;
-    /** A pause spares processor time, and must not end itself so. */
+    /** Lower threshold for hysteresis: the delay saves CPU time and must not switch itself off by doing so. */
     private static final double SPARE = 0.6;
 
     private boolean busy;
 
-    /** @param load share of the processors' time that is in use */
+    /**
+     * Updates the CPU state.
+     *
+     * @param load CPU utilization, from 0 to 1
+     */
     void processors(double load) {
         busy = load >= (busy ? SPARE : BUSY);
     }
 
-    /** @param lastGroup its entries */
+    /**
+     * Returns true if the next batch should be delayed.
+     *
+     * @param lastGroup number of entries in the previous batch
+     * @param waiting number of queued entries
+     */
     boolean isWorthwhile(int lastGroup, int waiting) {
         return busy && lastGroup >= FEW && waiting < MANY;
     }

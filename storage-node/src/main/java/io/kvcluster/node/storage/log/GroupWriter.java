@@ -11,11 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes entries as groups into the active segment, forces each group once, and posts the ends back, one post per owner. Numbers
- * entries: LSNs are dense. Owned by the log's loop.
+ * Implements group commit. Takes queued entries, assigns consecutive LSNs and writes them to the active segment as one
+ * batch with at most one fsync. Then posts their callbacks, in one task per owner loop. Owned by the log loop.
  *
- * <p>A disk that turns out to be full at the fsync (network file systems and thin volumes say so as late as then) <em>cuts the group
- * off</em>: the segment ends before it, and it is written again into the next one. Its entries end when that is durable.
+ * <p>Network file systems and thin volumes may report a full disk only at the fsync. The batch is then <em>rolled
+ * back</em>: the segment ends before it, and the batch is written again to the next segment. Its callbacks run once
+ * that write is durable.
  */
 final class GroupWriter {
     private static final Logger log = LoggerFactory.getLogger(GroupWriter.class);
@@ -25,19 +26,19 @@ final class GroupWriter {
     private final LogMeter meter;
     private final Loop[] owners;
     private final GroupBuffer group;
-    /** By owner. */
+    /** Callbacks that have not been posted yet, by owner index. */
     private final List<List<Runnable>> ends = new ArrayList<>();
-    /** Of the group that is being made durable, in its order. */
+    /** The entries of the current batch, in order. */
     private final List<LogEntry> underWay = new ArrayList<>();
 
     private long nextLsn;
     private long hlcFloor;
     private boolean marked = true;
     private boolean cutOff;
-    /** Something in the group is told only when it is durable, whatever the durability of the store is. */
+    /** Whether the current batch has an entry that needs an fsync even with Periodic durability. */
     private boolean forced;
 
-    /** @param owners that entries name */
+    /** @param owners the callback loops, indexed by {@link LogEntry#owner} */
     GroupWriter(LogConfig config, Segments segments, LogMeter meter, Loop[] owners, long hlcFloor) {
         this.config = config;
         this.segments = segments;
@@ -51,24 +52,24 @@ final class GroupWriter {
         }
     }
 
-    /** The largest HLC reserved or recorded. */
+    /** Returns the highest HLC timestamp that was reserved or written. */
     long hlcFloor() {
         return hlcFloor;
     }
 
-    /** The last thing that was written is an idle mark, or nothing was. */
+    /** Returns true if the last entry written is an idle mark, or if nothing was written. */
     boolean isMarked() {
         return marked;
     }
 
-    /** The active segment can take it. */
+    /** Returns true if the active segment has space for the entry and a format version that supports it. */
     boolean hasRoomFor(LogEntry entry) {
         return entry.since() <= segments.version()
                 && segments.position() + GroupBuffer.HEAD_BYTES + LogFormat.size(entry.payloadBytes())
                         <= segmentBytes();
     }
 
-    /** Unused bytes of the active segment. */
+    /** Returns the unused bytes of the active segment. */
     long remainingBytes() {
         return segmentBytes() - segments.position();
     }
@@ -77,7 +78,11 @@ final class GroupWriter {
         return Math.min(config.segmentBytes(), segments.length());
     }
 
-    /** Takes what fits into one group, the first entry in any case. @return how many */
+    /**
+     * Writes one batch with as many queued entries as fit, and always at least the first.
+     *
+     * @return the number of entries in the batch
+     */
     int write(LogInbox inbox) throws IOException {
         group.begin(segments.position());
         LogEntry entry = inbox.peek();
@@ -119,7 +124,7 @@ final class GroupWriter {
             }
         } catch (DiskFullException full) {
             if (!(config.durability() instanceof Durability.Fsync)) {
-                throw full; // what came before may be lost with it, and was acknowledged
+                throw full; // acknowledged writes that were not yet synced may be lost too
             }
             cutOff(start, full);
             return;
@@ -128,21 +133,23 @@ final class GroupWriter {
         postEnds();
     }
 
-    /** Everything before {@code start} is durable; any part of the group may be. */
+    /** Rolls back the current batch. All data before {@code start} is durable; any part of the batch may be too. */
     private void cutOff(int start, DiskFullException full) {
-        log.warn("The disk is full, and said so only when entries were there: they go into another segment", full);
+        log.warn(
+                "The disk reported that it is full while a batch was written; the batch will be retried in a new segment",
+                full);
         nextLsn -= underWay.size();
         segments.cutOff(start, nextLsn - 1);
         ends.forEach(List::clear);
         cutOff = true;
     }
 
-    /** A group waits to be written again, and nothing else may be written into the active segment. */
+    /** Returns true if a rolled-back batch awaits its retry. Nothing else may be written to the active segment then. */
     boolean isCutOff() {
         return cutOff;
     }
 
-    /** Into the next segment, which is the active one now. It may be cut off once more. */
+    /** Retries the rolled-back batch after segment rotation. It may be rolled back again. */
     void writeAgain() throws IOException {
         cutOff = false;
         group.begin(segments.position());
@@ -150,7 +157,7 @@ final class GroupWriter {
         finish();
     }
 
-    /** Tells its owner with the next {@link #postEnds}. */
+    /** Rejects the entry. Its callback is posted by the next {@link #postEnds}. */
     void refuse(LogEntry entry, Refusal why) {
         LogEntry.End end = entry.end();
         ends.get(entry.owner()).add(() -> end.refused(why));

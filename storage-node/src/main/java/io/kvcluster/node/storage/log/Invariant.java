@@ -1,12 +1,14 @@
 package io.kvcluster.node.storage.log;
 
-/** Checks that stay on: what must hold around the log whatever the disk does. A broken one is a bug and ends the node. */
+/**
+ * Always-on assertions for conditions that hold regardless of disk behaviour. A violation is a bug and stops the node.
+ */
 public final class Invariant {
     private Invariant() {}
 
     public static void check(boolean condition, String why) {
         if (!condition) {
-            throw new IllegalStateException("broken invariant: " + why);
+            throw new IllegalStateException("invariant violated: " + why);
         }
     }
 }

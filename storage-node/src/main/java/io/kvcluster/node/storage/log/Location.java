@@ -1,11 +1,11 @@
 package io.kvcluster.node.storage.log;
 
 /**
- * Where an entry lies in the log. {@code offset} and {@code length} in bytes, of the whole entry with its head; the
- * place holds the same entry for ever, so a location may be used as a cache key.
+ * The position of an entry in the log. {@code offset} and {@code length} are in bytes and include the entry header. A
+ * location is never reused, so it can serve as a cache key.
  */
 public record Location(int segment, int offset, int length) {
-    /** By hand: each operation compares many, and the generated method takes a way that is compiled late. */
+    /** Written by hand because it is on the hot path and the JIT compiles the generated record method late. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Location that
@@ -19,7 +19,7 @@ public record Location(int segment, int offset, int length) {
         return 31 * segment + offset;
     }
 
-    /** What the entry takes in its segment, with padding. */
+    /** Returns the size of the entry in its segment, including padding. */
     public int bytes() {
         return LogFormat.pad(length);
     }

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An open log with its threads: its users append, read and close it here. */
+/**
+ * An open log and its threads. This is the entry point for appending, reading and closing; the package documentation
+ * describes the write path.
+ */
 public final class Log {
     private static final Logger log = LoggerFactory.getLogger(Log.class);
 
@@ -35,12 +38,12 @@ public final class Log {
     private @Nullable Compactor compactor;
 
     /**
-     * What a log needs of its store.
+     * Configuration and callbacks that the store provides.
      *
-     * @param incarnation of the store, written into segments
-     * @param failed hears of an I/O error: the log is at its end, nothing that waits is answered, and it is unknown what is on disk. On the
-     *     log's loop
-     * @param damaged hears of damage that the indexing of a segment found. On the log's loop
+     * @param incarnation the store's incarnation, written to segment headers
+     * @param failed called on the log loop after an I/O error. The log has stopped, pending entries get no callback,
+     *     and the state on disk is unknown
+     * @param damaged called on the log loop when indexing a segment finds corruption
      */
     public record Setup(
             LogConfig config,
@@ -52,13 +55,16 @@ public final class Log {
             Consumer<IOException> failed,
             Consumer<Damage> damaged) {}
 
-    /** Hears of each fsync. */
+    /** Observes each fsync. */
     public interface GroupListener {
-        /** So many entries were made durable by one fsync that took so long. On the log's loop; must be cheap. */
+        /**
+         * Reports the number of entries that an fsync covered, and its duration. Runs on the log loop and must be
+         * cheap.
+         */
         void groupDurable(int entries, long nanos);
     }
 
-    /** @param owners the loops that entries name; the log's own comes after them: {@link #owner} */
+    /** @param owners the loops that run entry callbacks. The log loop is added after them; see {@link #owner} */
     public Log(Setup setup, RecoveredLog recovered, Loop[] owners) throws IOException {
         this.setup = setup;
         this.recovered = recovered;
@@ -72,12 +78,14 @@ public final class Log {
         this.reader = new LogReader(setup.formats, writer.segments());
     }
 
-    /** @param users all of them; compaction asks them in this order */
+    /** Registers all log users. Compaction queries them in the given order. */
     public void serve(List<LogUser> users) {
         for (EntryType type : setup.formats.types()) {
             long served =
                     users.stream().filter(user -> user.types().contains(type)).count();
-            Invariant.check(served == 1, "entries that nobody calls live would be lost by compaction");
+            Invariant.check(
+                    served == 1,
+                    "each entry type must have exactly one log user, or compaction would lose its entries");
         }
         compaction = setup.environment.newWorker("log-compaction", 1, 16);
         compactor = new Compactor(
@@ -96,7 +104,7 @@ public final class Log {
                 recovered.gaps());
     }
 
-    /** Starts timers and compaction. On the loop. */
+    /** Starts the timers and compaction. Call on the log loop. */
     public void start() {
         writer.start();
         compactor().start();
@@ -105,19 +113,19 @@ public final class Log {
     private Compactor compactor() {
         Compactor present = compactor;
         if (present == null) {
-            throw new IllegalStateException("a log is started when its users are known");
+            throw new IllegalStateException("the log's users have not been registered");
         }
         return present;
     }
 
-    // --- index files of segments ---
+    // --- segment index files ---
 
-    /** Makes those that are missing after a start, then runs {@code then}. On the loop, both. */
+    /** Creates the index files that are missing at startup, then runs {@code then}. Both run on the log loop. */
     public void indexSegments(Runnable then) {
         indexNext(recovered.sealed().iterator(), then);
     }
 
-    /** One at a time, so that the making of new segments gets its turn between them. */
+    /** Indexes one segment at a time, so that the worker can allocate new segments in between. */
     private void indexNext(Iterator<Sealed> rest, Runnable then) {
         if (rest.hasNext()) {
             index(rest.next(), () -> indexNext(rest, then));
@@ -137,84 +145,95 @@ public final class Log {
                 damage.ifPresent(found -> loop.post(() -> setup.damaged.accept(found)));
             } catch (IOException failed) {
                 log.warn(
-                        "Segment {} has no index file; the segment itself will be read instead",
+                        "Failed to write the index file of segment {}; the segment will be scanned instead",
                         sealed.number(),
                         failed);
             }
             loop.post(then);
         });
         if (!accepted) {
-            log.warn("Segment {} gets its index file at the next start", sealed.number());
+            log.warn(
+                    "Segment {} was not indexed because the file worker rejected the task; it will be indexed at the next start",
+                    sealed.number());
             then.run();
         }
     }
 
-    // --- entries in ---
+    // --- appending ---
 
-    /** The thread that owns the log. */
+    /** Returns the log loop, which owns all log state. */
     public Loop loop() {
         return loop;
     }
 
-    /** The number of {@link #loop} among the owners of entries. */
+    /** Returns the owner index for entries whose callbacks run on {@link #loop}. */
     public int owner() {
         return owner;
     }
 
-    /** Queues it and calls the log, or tells why not, and then the entry's end hears nothing. Any thread. */
+    /**
+     * Queues the entry and wakes the writer. Thread-safe.
+     *
+     * @return the reason if the entry was rejected; its callback does not run in that case
+     */
     public Optional<Refusal> append(LogEntry entry) {
         return writer.append(entry);
     }
 
-    /** As {@link #append} for a caller that will {@link #call} the log once for several. Any thread. */
+    /**
+     * Like {@link #append}, but does not wake the writer. Queue several entries, then use {@link #call} once.
+     * Thread-safe.
+     */
     public Optional<Refusal> offer(LogEntry entry) {
         return writer.offer(entry);
     }
 
-    /** Something waits. Any thread. */
+    /** Wakes the writer to process the queued entries. Thread-safe. */
     public void call() {
         writer.call();
     }
 
-    /** Makes {@code upTo} durably the least that {@link RecoveredLog#hlcFloor} will be after any later start. Any thread. */
+    /** Durably ensures that {@link RecoveredLog#hlcFloor} is at least {@code upTo} after any restart. Thread-safe. */
     public void reserveHlc(long upTo, LogEntry.End end) {
         LogEntry reservation = LogEntry.of(LogMark.METADATA, 0, 0, upTo, new byte[] {1}, end);
         writer.append(reservation).ifPresent(end::refused);
     }
 
     /**
-     * Something is no longer held here though others may have it: {@link LogEnd#forgot} says so, as it does when an entry that had been taken
-     * was refused. Any thread.
+     * Records that this store has discarded a write that other stores may hold. This sets {@link LogEnd#forgot}, as
+     * does the rejection of an entry that was already queued. Thread-safe.
      */
     public void forgets() {
         writer.forgets();
     }
 
-    /** For entries that users append again themselves: their ends, and {@code done}, run on that owner's loop. */
+    /** Starts a relocation on behalf of a log user. Its callbacks, including {@code done}, run on the owner's loop. */
     public Copies copies(int owner, Consumer<Copies.Result> done) {
         return new Copies(writer, owner, done);
     }
 
-    // --- entries out ---
+    // --- reading ---
 
     public LogReader reader() {
         return reader;
     }
 
-    /** On the loop. */
+    /** Returns a snapshot of the segments. Call on the log loop. */
     public View view() {
         return writer.segments().view();
     }
 
-    /** Tells what a segment holds; returns what it should hold and does not. Blocks. */
+    /** Visits the indexed entries of a segment and returns the damage found, if any. Blocks. */
     public Optional<Damage> visit(Sealed segment, EntryVisitor visitor) throws IOException {
         return contents.visit(segment, visitor);
     }
 
     /**
-     * Tells what the log holds, in the background and segment by segment, but passes over those without {@link EntryType#counted} entries:
-     * for a user that looks for its own after a start. What cannot be read is tried again; the visitor may hear of an entry twice, on a
-     * worker. On the loop; so is {@code then}.
+     * Scans the log in the background so that a user can restore its state at startup. Segments without {@link
+     * EntryType#counted} entries are skipped.
+     *
+     * <p>The visitor runs on a worker. Failed reads are retried, so it may receive an entry twice. Call on the log
+     * loop, where {@code then} also runs.
      */
     public void recover(View found, EntryVisitor visitor, Runnable then) {
         recover(found.all().iterator(), visitor, then);
@@ -234,11 +253,12 @@ public final class Log {
             try {
                 Optional<Damage> damage = contents.visitCounted(segment, visitor);
                 loop.post(() -> {
-                    damage.ifPresent(setup.damaged); // first: the user must not take what it found for everything
+                    // report damage first, so that the user does not treat its state as complete
+                    damage.ifPresent(setup.damaged);
                     then.run();
                 });
             } catch (IOException failed) {
-                log.error("Segment {} could not be read after the start; trying again", segment.number(), failed);
+                log.error("Failed to read segment {} during recovery; retrying", segment.number(), failed);
                 loop.post(again);
             }
         });
@@ -247,20 +267,20 @@ public final class Log {
         }
     }
 
-    /** Runs it where compaction reads. False when too many wait. Any thread. */
+    /** Runs the task on the compaction worker. Returns false if its queue is full. Thread-safe. */
     public boolean onCompaction(Runnable task) {
         Worker present = compaction;
         return present != null && present.offer(task);
     }
 
-    // --- reports, on any thread ---
+    // --- statistics (thread-safe) ---
 
-    /** The greatest LSN that is durable. */
+    /** Returns the highest durable LSN. */
     public long durableLsn() {
         return writer.segments().durableLsn();
     }
 
-    /** Entries that wait for the log's thread. */
+    /** Returns the number of queued entries. */
     public int depth() {
         return writer.depth();
     }
@@ -269,12 +289,11 @@ public final class Log {
         return writer.report();
     }
 
-    /** Any thread. */
     public LogSpace space() {
         return writer.space();
     }
 
-    /** How many bytes of values may be accepted and not yet stored, so that they fit even if the disk becomes full now. Any thread. */
+    /** Returns the value bytes that may be accepted but not yet written and still fit if the disk fills up now. */
     public long headroomBytes() {
         return writer.headroomBytes();
     }
@@ -283,19 +302,19 @@ public final class Log {
         return compactor().report();
     }
 
-    // --- the end ---
+    // --- shutdown ---
 
-    /** Begins no more compaction; {@code quiet} runs on the loop when nothing of it changes files any more. Any thread. */
+    /** Stops compaction. The callback runs on the log loop once compaction no longer changes files. Thread-safe. */
     public void stopCompaction(Runnable quiet) {
         loop.post(() -> compactor().stop(quiet));
     }
 
-    /** Takes no more, writes and forces what is queued, then runs {@code done} on the loop. Any thread. */
+    /** Rejects new entries, writes and syncs the queued ones, then runs {@code done} on the log loop. Thread-safe. */
     public void close(Runnable done) {
         writer.close(done);
     }
 
-    /** Of a log that is closed: gives its threads back, and says where it ends. Any thread. */
+    /** Releases the workers of a closed log and returns its end position. May be called on any thread. */
     public LogEnd release() {
         Sealed active = view().active();
         files.close();
@@ -305,13 +324,13 @@ public final class Log {
         return new LogEnd(durableLsn(), active.number(), active.end(), writer.forgot());
     }
 
-    /** The log up to a moment. {@code active} is bounded by what was written at that moment. */
+    /** A snapshot of the log. {@code active} covers only the data that was written when the snapshot was taken. */
     public record View(List<Sealed> sealed, Sealed active) {
         public View {
             sealed = List.copyOf(sealed);
         }
 
-        /** In the order of the log. */
+        /** Returns all segments in log order. */
         public List<Sealed> all() {
             List<Sealed> all = new ArrayList<>(sealed);
             all.add(active);

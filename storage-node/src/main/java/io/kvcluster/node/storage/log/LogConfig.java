@@ -1,14 +1,14 @@
 package io.kvcluster.node.storage.log;
 
 /**
- * How a log is laid out and bounded. Sizes in bytes.
+ * Layout and limits of a log.
  *
- * @param segmentBytes length of a segment, 16 KiB..1 GiB
- * @param groupBytes what one group takes from the queue at most (a larger entry goes alone)
- * @param queueEntries that wait for the log thread; more are refused as OVERLOADED
- * @param queueBytes their bytes
- * @param reserveBytes with less free space the disk counts as full
- * @param compaction when and how fast
+ * @param segmentBytes segment size, 16 KiB..1 GiB
+ * @param groupBytes maximum size of a commit batch; a larger entry is written in a batch of its own
+ * @param queueEntries maximum number of queued entries; further ones are rejected as OVERLOADED
+ * @param queueBytes maximum payload bytes of the queued entries
+ * @param reserveBytes the disk counts as full when less space than this is free
+ * @param compaction compaction thresholds and rate
  */
 public record LogConfig(
         Durability durability,
@@ -28,10 +28,15 @@ public record LogConfig(
         range("queueBytes", queueBytes, 1 << 10, 1L << 32);
     }
 
-    /** @throws IllegalArgumentException outside of it */
+    /**
+     * Validates a setting.
+     *
+     * @throws IllegalArgumentException if the value is outside {@code min..max}, inclusive
+     */
     public static void range(String field, long value, long min, long max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException(field + " " + value + ": " + min + ".." + max + " is allowed");
+            throw new IllegalArgumentException(
+                    field + " " + value + " is invalid: must be between " + min + " and " + max);
         }
     }
 }

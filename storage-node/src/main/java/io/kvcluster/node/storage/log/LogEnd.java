@@ -1,10 +1,11 @@
 package io.kvcluster.node.storage.log;
 
 /**
- * Where a log that was closed in order ends.
+ * The end position of a log after a graceful shutdown.
  *
- * @param lastLsn durable, like everything before it
- * @param segment the active one, {@code end} the bytes of it that count
- * @param forgot something that had been taken is no longer held here though others may have it: {@link Log#forgets}
+ * @param lastLsn the last LSN; it and all earlier ones are durable
+ * @param segment number of the active segment
+ * @param end valid bytes in the active segment
+ * @param forgot whether the store discarded a write that other stores may hold; see {@link Log#forgets}
  */
 public record LogEnd(long lastLsn, int segment, int end, boolean forgot) {}

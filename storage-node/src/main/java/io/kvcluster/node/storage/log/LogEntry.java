@@ -2,7 +2,7 @@ package io.kvcluster.node.storage.log;
 
 import java.nio.ByteBuffer;
 
-/** Something on its way into the log. */
+/** An entry to be appended to the log. */
 public abstract class LogEntry {
     private static final byte[] NOTHING = {};
     static final End IGNORED = new End() {
@@ -20,8 +20,8 @@ public abstract class LogEntry {
     private final End end;
 
     /**
-     * @param owner index of the loop that hears {@code end}; the log's own ({@link Log#owner}) comes after the core loops
-     * @param hlc the greatest stamp in it: none up to that is given again after a restart
+     * @param owner index of the loop that runs the callback: a core loop, or {@link Log#owner} for the log loop
+     * @param hlc the highest HLC timestamp in the entry; timestamps up to it are not issued again after a restart
      */
     protected LogEntry(EntryType type, int owner, int partition, long hlc, End end) {
         this.type = type;
@@ -31,31 +31,31 @@ public abstract class LogEntry {
         this.end = end;
     }
 
-    /** Exactly one of the two is called, once, on the owner's loop. */
+    /** Receives the result of an append. Exactly one method is called, once, on the owner's loop. */
     public interface End {
         void durable(Head head);
 
         void refused(Refusal why);
     }
 
-    /** Why nothing was written. */
+    /** The reason that an entry was not written. */
     public enum Refusal {
-        /** Less space than the reserve; ends by itself when space returns. */
+        /** Free space is below the reserve. Clears automatically when space becomes available. */
         DISK_FULL,
         /** The log's queue is full. */
         OVERLOADED,
-        /** Larger than a segment holds. */
+        /** The entry does not fit in a segment. */
         TOO_LARGE,
         /** The log is closing or has failed. */
         FAILED
     }
 
-    /** With a payload that is ready. */
+    /** Creates an entry with an already encoded payload. */
     public static LogEntry of(EntryType type, int owner, int partition, long hlc, byte[] payload, End end) {
         return new Ready(type, type.since(), owner, partition, hlc, payload, end);
     }
 
-    /** An entry of a segment that is compacted, on its way into the log again. */
+    /** Creates an entry that relocates {@code entry} during compaction. */
     static LogEntry copy(StoredEntry entry, int owner, End end) {
         return new Ready(
                 LogMark.REWRITTEN,
@@ -67,22 +67,25 @@ public abstract class LogEntry {
                 end);
     }
 
-    /** Says that nothing happened. */
+    /** Creates an entry without content, whose batch header records that the preceding batch is durable. */
     static LogEntry idleMark() {
         return of(LogMark.IDLE_MARK, 0, 0, 0, NOTHING, IGNORED);
     }
 
-    /** What an entry with this payload takes in the log. */
+    /** Returns the size in the log of an entry with this payload size. */
     public static int bytes(int payloadBytes) {
         return LogFormat.size(payloadBytes);
     }
 
     protected abstract int payloadBytes();
 
-    /** Writes exactly {@link #payloadBytes}. On the log's loop; once more if the disk turns out to be full. */
+    /**
+     * Writes exactly {@link #payloadBytes} bytes. Runs on the log loop, and runs again if the batch is retried on a
+     * full disk.
+     */
     protected abstract void putPayload(ByteBuffer into);
 
-    /** Asked only when the disk is full. */
+    /** Returns the priority, which is consulted only when the disk is full. */
     protected SpacePriority priority() {
         return SpacePriority.NORMAL;
     }
@@ -91,7 +94,7 @@ public abstract class LogEntry {
         return type;
     }
 
-    /** As {@link EntryType#since}; of a copy, what the entry in it needs. */
+    /** Like {@link EntryType#since}. For a relocated entry, returns the version that the original needs. */
     int since() {
         return type.since();
     }
@@ -112,12 +115,15 @@ public abstract class LogEntry {
         return end;
     }
 
-    /** As {@link EntryType#forced}, for an entry that knows better than its type. */
+    /** Like {@link EntryType#forced}, but can be overridden per entry. */
     protected boolean isForced() {
         return type.forced();
     }
 
-    /** Made by compaction, which gives back more than it takes: it alone may take a segment out of the reserve. */
+    /**
+     * Returns true for entries relocated by compaction. Compaction frees more than it writes, so only these entries may
+     * use up the entire reserve.
+     */
     final boolean isCopy() {
         return type == LogMark.REWRITTEN;
     }
@@ -148,7 +154,7 @@ public abstract class LogEntry {
         }
     }
 
-    /** What stands at the head of an entry. */
+    /** The decoded header of an entry, with its location. */
     public record Head(EntryType type, int partition, long lsn, long hlc, Location at) {
         int payloadBytes() {
             return at.length() - LogFormat.HEADER;

@@ -7,20 +7,27 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry in a segment, big-endian, at a multiple of 8:
+ * Encodes and validates the entries of one segment. Entries are big-endian and aligned to 8 bytes:
  * <pre>
- *  0 u32 CRC32C of (seed, offset, bytes 4..)     8 u8 type    9 u8 zero    10 u16 mark
- *  4 u32 payload length                         12 u32 partition
- * 16 u64 LSN    24 u64 HLC    32 payload, then zeroes to the next multiple of 8
+ *  0 u32 CRC32C of (seed, offset, bytes 4..)
+ *  4 u32 payload length
+ *  8 u8  type
+ *  9 u8  zero
+ * 10 u16 mark (derived from the seed)
+ * 12 u32 partition
+ * 16 u64 LSN
+ * 24 u64 HLC timestamp
+ * 32     payload, zero-padded to a multiple of 8
  * </pre>
- * The seed is secret (drawn when the store was made) and differs per segment, and the CRC covers the place: neither a client's
- * value that looks like an entry, nor bytes of another segment or place, can pass as an entry when recovery looks for the next
- * valid one after a damaged page.
+ *
+ * <p>After a corrupt page, recovery searches for the next valid entry. It must not accept a client value that looks
+ * like an entry, or bytes from another segment or offset. The seed therefore differs per segment and derives from a
+ * secret chosen when the store was created, and the CRC covers the offset.
  */
 final class LogFormat {
     static final int HEADER = 32;
     static final int ALIGN = 8;
-    /** Entries are smaller than this, whatever the segment's length. */
+    /** Upper bound on the size of an entry, regardless of the segment size. */
     static final int MAX_ENTRY_BYTES = 32 << 20;
 
     private static final int CRC_AT = 0;
@@ -45,7 +52,7 @@ final class LogFormat {
         this.mark = (short) mix(seed);
     }
 
-    /** Bytes that an entry with this payload takes. */
+    /** Returns the padded size of an entry with this payload size. */
     static int size(int payloadBytes) {
         return pad(HEADER + payloadBytes);
     }
@@ -55,9 +62,9 @@ final class LogFormat {
     }
 
     /**
-     * Closes an entry whose payload was put at {@code start + HEADER .. buffer.position()}: writes its head and pads it.
+     * Writes the header and padding of an entry whose payload is at {@code start + HEADER .. buffer.position()}.
      *
-     * @param offset where {@code start} will lie in the segment
+     * @param offset the segment offset that corresponds to {@code start}
      */
     Head close(ByteBuffer buffer, int start, int offset, EntryType type, int partition, long lsn, long hlc) {
         int length = buffer.position() - start;
@@ -75,7 +82,10 @@ final class LogFormat {
         return new Head(type, partition, lsn, hlc, new Location(segment, offset, length));
     }
 
-    /** How long the entry at {@code at} says it is; -1 when nothing there looks like an entry. {@code at + HEADER} must be readable. */
+    /**
+     * Returns the unverified length of the entry at {@code at}, or -1 if the bytes do not look like an entry. The
+     * buffer must hold a complete header there.
+     */
     int claimedLength(ByteBuffer buffer, int at) {
         if (buffer.getShort(at + MARK_AT) != mark || formats.type(buffer.get(at + TYPE_AT)) == null) {
             return -1;
@@ -84,8 +94,9 @@ final class LogFormat {
         return payload < 0 || payload > MAX_ENTRY_BYTES - HEADER ? -1 : HEADER + payload;
     }
 
-    /** The head of the entry at {@code at}, of the length that it claims, or null when it is not what was written there. */
-    @Nullable Head read(ByteBuffer buffer, int at, int offset, int length) {
+    /** Verifies the entry at {@code at} and returns its header, or null if it is corrupt. */
+    @Nullable
+    Head read(ByteBuffer buffer, int at, int offset, int length) {
         EntryType type = formats.type(buffer.get(at + TYPE_AT));
         if (type == null
                 || claimedLength(buffer, at) != length
@@ -100,7 +111,11 @@ final class LogFormat {
                 new Location(segment, offset, length));
     }
 
-    /** The entry as it was first written. @param payloadAt where the payload starts in {@code buffer} */
+    /**
+     * Returns the entry with its original type and LSN, unwrapping it if it was relocated.
+     *
+     * @param payloadAt position of the payload in {@code buffer}
+     */
     StoredEntry entry(Head head, ByteBuffer buffer, int payloadAt) {
         if (head.type() != LogMark.REWRITTEN) {
             return new StoredEntry(
@@ -114,7 +129,9 @@ final class LogFormat {
                     head.payloadBytes());
         }
         EntryType type = formats.type(buffer.get(payloadAt + LogMark.REWRITTEN_TYPE_AT));
-        Invariant.check(type != null && type != LogMark.REWRITTEN, "what was rewritten has a type of its own");
+        Invariant.check(
+                type != null && type != LogMark.REWRITTEN,
+                "a relocated entry must wrap an entry of a known type that is not itself relocated");
         return new StoredEntry(
                 Objects.requireNonNull(type),
                 head.partition(),

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What waits for the log thread: many givers, one taker, bounded in entries and bytes. */
+/** The queue of entries for the log loop: many producers, one consumer, bounded by count and by bytes. */
 final class LogInbox {
     private final int maxEntries;
     private final long maxBytes;
@@ -20,7 +20,11 @@ final class LogInbox {
         this.maxBytes = maxBytes;
     }
 
-    /** False, and nothing happens, when full; what the log itself needs ({@code must}) always enters. Any thread. */
+    /**
+     * Adds the entry, or returns false if the queue is full. Thread-safe.
+     *
+     * @param must whether to bypass the limits
+     */
     boolean offer(LogEntry entry, boolean must) {
         if (!must && (entries.get() >= maxEntries || bytes.get() >= maxBytes)) {
             return false;
@@ -31,21 +35,22 @@ final class LogInbox {
         return true;
     }
 
-    /** True when the giver has to call the taker. Any thread. */
+    /** Returns true if the caller must wake the consumer because no wakeup is pending. Thread-safe. */
     boolean shouldCall() {
         return !takerIsCalled.get() && takerIsCalled.compareAndSet(false, true);
     }
 
-    /** The taker came; later givers call it again. */
+    /** Clears the pending wakeup, so that the next producer wakes the consumer again. */
     void called() {
         takerIsCalled.set(false);
     }
 
-    @Nullable LogEntry peek() {
+    @Nullable
+    LogEntry peek() {
         return waiting.peek();
     }
 
-    /** The first. Never when empty: there is one taker. */
+    /** Removes and returns the first entry. The queue must not be empty. */
     LogEntry take() {
         LogEntry head = waiting.remove();
         entries.decrementAndGet();

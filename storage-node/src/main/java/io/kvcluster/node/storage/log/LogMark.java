@@ -3,17 +3,19 @@ package io.kvcluster.node.storage.log;
 import java.nio.ByteBuffer;
 
 /**
- * Entries of the log's own. Payload of a GROUP: u64 LSN known durable, u64 HLC floor, u32 entries, u32 their bytes. Of a REWRITTEN: u64 LSN
- * and u8 type of the entry as it was first written, its payload.
+ * The log's own control entries.
+ *
+ * <p>Payload of a batch header: u64 durable LSN, u64 HLC floor, u32 entry count, u32 entry bytes. Payload of a
+ * relocated entry: u64 original LSN, u8 original type, original payload.
  */
 enum LogMark implements EntryType {
-    /** Head of a group: names the LSN that was durable before the group was written. Has no LSN of its own. */
+    /** Starts a commit batch and records the highest LSN that was durable before it. Does not consume an LSN. */
     GROUP(1),
-    /** Reserves stamps: none up to its HLC may be given again. Its payload is one byte, 1. */
+    /** Reserves HLC timestamps: none up to the entry's own may be issued again. The payload is the single byte 1. */
     METADATA(6),
-    /** Nothing happened; the group's head is what matters. */
+    /** Has no content. Written only so that a batch header records the current durable LSN. */
     IDLE_MARK(7),
-    /** An entry that compaction wrote again, with the LSN and type that it was first written under. */
+    /** Wraps an entry that compaction relocated, with its original LSN and type. */
     REWRITTEN(10);
 
     static final int GROUP_BYTES = 24;

@@ -4,7 +4,7 @@ import io.kvcluster.node.storage.log.LogReport.Distribution;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Counts what the log does, and makes the report of it. The log's loop only. */
+/** Collects the statistics for {@link LogReport}. Confined to the log loop. */
 final class LogMeter {
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -47,7 +47,7 @@ final class LogMeter {
         sealedBytes += bytes;
     }
 
-    /** True about once a second while the log is forced. */
+    /** Returns true about once a second while the log is being synced. */
     boolean isReportDue() {
         boolean due = forcedAt - reportedAt >= REPORT_NANOS;
         reportedAt = due ? forcedAt : reportedAt;

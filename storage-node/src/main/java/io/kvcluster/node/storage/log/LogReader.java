@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Reads an entry back and believes it only when its checksum fits. Any thread that may block. */
+/** Reads entries by location and verifies their checksums. Thread-safe; reads block. */
 public final class LogReader {
     private final LogFormats formats;
     private final Segments segments;
@@ -15,20 +15,20 @@ public final class LogReader {
         this.segments = segments;
     }
 
-    /** The end of a read. */
+    /** The result of a read. */
     public sealed interface Found permits StoredEntry, Corrupt, Gone {}
 
-    /** The bytes there are not what was written. */
+    /** The entry could not be read or failed verification. */
     public record Corrupt(String why) implements Found {
         public static Corrupt at(Location at, String why) {
             return new Corrupt("record at " + at + ": " + why);
         }
     }
 
-    /** The segment was removed: compaction wrote the entry again if it was live. */
+    /** Compaction removed the segment. If the entry was live, it has a new location. */
     public record Gone() implements Found {}
 
-    /** The entry has bytes of its own. */
+    /** Reads the entry into a buffer of its own. */
     public Found read(Location at) {
         Optional<SegmentFile> segment = segments.file(at.segment());
         if (segment.isEmpty() || !segment.get().readers().enter()) {
@@ -46,15 +46,13 @@ public final class LogReader {
         try {
             int read = segment.file().read(buffer, at.offset());
             if (read < at.length()) {
-                return Corrupt.at(at, "the segment ends after " + read + " of its bytes");
+                return Corrupt.at(at, "the segment is truncated; only " + read + " bytes could be read");
             }
         } catch (IOException failed) {
             return Corrupt.at(at, failed.toString());
         }
         LogFormat format = formats.of(at.segment());
         Head head = format.read(buffer, 0, at.offset(), at.length());
-        return head == null
-                ? Corrupt.at(at, "its checksum does not fit")
-                : format.entry(head, buffer, LogFormat.HEADER);
+        return head == null ? Corrupt.at(at, "checksum mismatch") : format.entry(head, buffer, LogFormat.HEADER);
     }
 }

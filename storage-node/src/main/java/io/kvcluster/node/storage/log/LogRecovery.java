@@ -15,18 +15,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the log directory into order after any end. Sealed segments are complete by construction (everything in them was
- * durable before the next one got its name), so only the last one is read here:
+ * Recovers the log directory after a shutdown or crash. Recovery can be interrupted at any point and repeated.
+ *
+ * <p>A segment is fully durable before its successor gets its final name, so only the last segment has to be scanned:
  * <ol>
- *   <li>remove files that never got their name or were compacted; end each sealed segment where the next one's header says, or
- *       what is kept of headers that compaction removed;
- *   <li>find what is valid in the last segment, and what of it was durable ({@link ActiveSegmentRecovery});
- *   <li>after a clean end go on in it; after any other, copy the tail into a new segment ({@link TailRecovery}).
+ * <li>Delete temporary files and compacted segments. Truncate each sealed segment to the length in its successor's
+ * header, or in {@link SegmentGaps} if the successor was compacted.
+ * <li>Find the valid and the durable entries of the last segment ({@link ActiveSegmentRecovery}).
+ * <li>After a graceful shutdown, continue in that segment. Otherwise copy its tail to a new segment ({@link
+ * TailRecovery}).
  * </ol>
- * It may be interrupted anywhere and started again.
  */
 public final class LogRecovery {
-    /** Where the log's files lie in the store's directory. */
+    /** The log's directory, relative to the data directory. */
     public static final String DIRECTORY = SegmentFile.DIRECTORY;
 
     private final Disk disk;
@@ -37,7 +38,7 @@ public final class LogRecovery {
     private final List<Damage> damages = new ArrayList<>();
     private SegmentGaps gaps = new SegmentGaps(List.of());
 
-    /** @param incarnation the one that ended */
+    /** @param incarnation the store's previous incarnation */
     public LogRecovery(Disk disk, LogFormats formats, long storeId, int incarnation, int segmentBytes) {
         this.disk = disk;
         this.formats = formats;
@@ -46,14 +47,14 @@ public final class LogRecovery {
         this.segmentBytes = segmentBytes;
     }
 
-    /** Whether the directory holds a segment. */
+    /** Returns true if the log directory contains a segment. */
     public static boolean hasLog(Disk disk) throws IOException {
         return disk.list(SegmentFile.DIRECTORY).stream().anyMatch(name -> SegmentFile.number(name) > 0);
     }
 
     private record Opened(SegmentFile segment, @Nullable SegmentHeader header) {}
 
-    /** @param marker where the log ended, if it was closed in order */
+    /** @param marker the end position of the log, if it was closed gracefully */
     public RecoveredLog recover(Optional<LogEnd> marker) throws IOException, StoreException {
         disk.makeDirectory(SegmentFile.DIRECTORY);
         disk.syncDirectory("");
@@ -102,7 +103,7 @@ public final class LogRecovery {
                 gaps);
     }
 
-    /** A header that is damaged may have said any version that was ever written here. */
+    /** Assumes the newest format version if the header is damaged. */
     private static int formatOf(Opened segment) {
         return segment.header == null ? SegmentHeader.FORMAT : segment.header.format();
     }
@@ -135,7 +136,7 @@ public final class LogRecovery {
             throw new StoreException(
                     StoreException.Kind.DAMAGED,
                     SegmentFile.name(number) + " belongs to store " + text(header.storeId()) + ", not to "
-                            + text(storeId) + ": files of two stores are mixed in this directory");
+                            + text(storeId) + ": the data directory contains files of two stores");
         }
         return new Opened(new SegmentFile(number, header.firstLsn(), file), header);
     }
@@ -144,7 +145,10 @@ public final class LogRecovery {
         return HexFormat.of().toHexDigits(storeId);
     }
 
-    /** Of a segment without its header; 0 when nothing in it is valid, so that LSNs do not go on from it. */
+    /**
+     * Finds the first LSN of a segment with a damaged header. Returns 0 if no entry is valid, so that numbering does
+     * not continue from this segment.
+     */
     private long firstLsnFound(int number, DiskFile file) throws IOException {
         long[] first = {Long.MAX_VALUE};
         scan(number, file, (int) file.length(), head -> {
@@ -172,8 +176,8 @@ public final class LogRecovery {
     }
 
     /**
-     * Segments whose records were all copied into the next one; the power went before their files were removed, or before that was
-     * on the disk while a later segment already was.
+     * Deletes segments that tail recovery replaced with a copy. They remain if power was lost before their deletion
+     * became durable.
      */
     private void removeOrphans(TreeMap<Integer, Opened> segments) throws IOException {
         for (Opened copy : List.copyOf(segments.values())) {
@@ -198,7 +202,7 @@ public final class LogRecovery {
         disk.delete(SegmentFile.path(number, SegmentIndex.SUFFIX));
     }
 
-    /** All but the last. */
+    /** Seals every segment except the last. */
     private List<Sealed> seal(TreeMap<Integer, Opened> segments) throws IOException {
         List<Sealed> sealed = new ArrayList<>();
         expect(0, segments.firstEntry().getValue());
@@ -210,7 +214,9 @@ public final class LogRecovery {
         return sealed;
     }
 
-    /** What the header names as the segment before, or what is left of it by compaction, is there. */
+    /**
+     * Records damage unless {@code before} is the predecessor that the header names, allowing for compacted segments.
+     */
     private void expect(int before, Opened next) {
         if (next.header != null) {
             int named = gaps.presentBefore(next.header.previous());
@@ -247,7 +253,10 @@ public final class LogRecovery {
                         new ActiveSegmentRecovery(header.firstLsn(), header.durableLsn(), header.hlcFloor()));
     }
 
-    /** LSNs go on from the segment before: one that was given again would lose against the older record in a rebuild. */
+    /**
+     * Continues the LSNs from the preceding segment. A record with a reused LSN would lose against an older record in
+     * an index rebuild.
+     */
     private ActiveSegmentRecovery scanWithoutHeader(SegmentFile last, List<Sealed> before) throws IOException {
         ActiveSegmentRecovery previous = new ActiveSegmentRecovery(1, 0, 0);
         if (!before.isEmpty()) {
@@ -278,7 +287,7 @@ public final class LogRecovery {
         if (found.durableMissing() > 0) {
             damages.add(new Damage(number, found.durableMissing(), Damage.DURABLE_NOT_VALID));
         }
-        // A segment without anything durable would stay as an empty file after each crash: the new one takes its place.
+        // Replace a segment that has no durable entries; otherwise each crash would leave an empty file.
         boolean empty = found.durableEnd() == SegmentHeader.BYTES && found.durableMissing() == 0 && last.header != null;
         int previous = empty && last.header != null ? last.header.previous() : number;
         int previousEnd = empty && last.header != null ? last.header.previousEnd() : found.durableEnd();

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * The log as it was a moment ago (at most a second when it is busy).
+ * A snapshot of the log's statistics, at most a second old while the log is busy.
  *
- * @param fsyncNanos how long fsyncs took
- * @param groupRecords how many records a group had
- * @param segments files, the active one included
- * @param appendedBytes to the log since the start, with heads and padding
+ * @param fsyncNanos fsync durations
+ * @param groupRecords entries per commit batch
+ * @param segments number of segments, including the active one
+ * @param appendedBytes bytes appended since startup, including headers and padding
  */
 public record LogReport(
         Distribution fsyncNanos,
@@ -22,10 +22,10 @@ public record LogReport(
         long diskTotalBytes) {
 
     /**
-     * How often which value was seen.
+     * A histogram.
      *
-     * @param bounds ascending; {@code counts[i]} values were at most {@code bounds[i]} and above the bound before; the last count is
-     *     of the values above all bounds
+     * @param bounds inclusive upper bounds of the buckets, ascending
+     * @param counts non-cumulative count per bucket, followed by the count of values above the last bound
      */
     public record Distribution(List<Long> bounds, List<Long> counts, long sum) {
         public Distribution {
@@ -37,7 +37,7 @@ public record LogReport(
             return counts.stream().mapToLong(Long::longValue).sum();
         }
 
-        /** The one that its owner counts with. */
+        /** The mutable histogram. Not thread-safe. */
         static final class Counter {
             private final long[] bounds;
             private final long[] counts;
@@ -48,7 +48,7 @@ public record LogReport(
                 this.counts = new long[bounds.length + 1];
             }
 
-            /** Powers of two from {@code first}. */
+            /** Creates a histogram whose bounds start at {@code first} and double. */
             static Counter doubling(long first, int bounds) {
                 return new Counter(LongStream.iterate(first, bound -> bound * 2)
                         .limit(bounds)

@@ -6,20 +6,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A part of the store that keeps its entries in the log: what compaction asks of it. Called on the log's loop, where answers come back. */
+/** A component that stores entries in the log, as seen by compaction. Methods and callbacks run on the log loop. */
 public interface LogUser {
-    /** All that it appends; each type has one user. */
+    /** Returns the entry types that this user appends. Each type has exactly one user. */
     Collection<? extends EntryType> types();
 
     /**
-     * Live bytes by segment number, of everything that was durable before it was asked; empty while it cannot say, for example because it
-     * is still reading the log: then nothing is compacted.
+     * Reports live bytes by segment number, covering every entry that was durable before the call. An empty result, for
+     * example during recovery, suspends compaction.
      */
     void liveBytes(Consumer<Optional<Map<Integer, Long>>> answer);
 
-    /** A segment shall leave the log. */
+    /** Starts this user's part of a compaction round. */
     SegmentRewrite beginRewrite();
 
-    /** Bytes of a segment cannot be read, so that it stays. @param ranges from and to of each */
+    /**
+     * Reports that a segment could not be compacted and has corrupt bytes.
+     *
+     * @param ranges the start and end offset of each corrupt range
+     */
     default void damaged(Sealed segment, List<int[]> ranges) {}
 }

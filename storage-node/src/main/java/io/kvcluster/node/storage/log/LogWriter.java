@@ -13,22 +13,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log thread's work: each turn has what is queued written as one group ({@link GroupWriter}), goes on in the next segment when the
- * active one is full, and refuses what a full disk cannot take. Runs on its own loop.
+ * Drives the log loop. Each iteration writes the queued entries as one commit batch ({@link GroupWriter}), rotates to
+ * the next segment if the active one is full, and rejects entries that a full disk cannot accept.
  *
- * <p><b>Must</b>: after a failed fsync it is unknown what is on disk, and a second one of the same pages may lie. So an I/O error ends the
- * log for good. A disk that is full is not broken.
+ * <p><b>Must</b>: an I/O error stops the log permanently. After a failed fsync the state on disk is unknown, and a
+ * second fsync of the same pages may falsely succeed. A full disk does not count as such an error.
  */
 final class LogWriter {
-    /** A log that is idle says so on disk within this time. */
+    /** Interval of the timer that writes an idle mark once the log has no more work. */
     private static final long IDLE_MARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** So many of these times pass between two looks at the processors, while there is work. */
+    /** CPU load is sampled once per this many idle-timer ticks that saw work. */
     private static final int TIMES_BETWEEN_LOOKS = 4;
 
     private static final long DISK_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** When no further segment fits, this part of the last one is kept for deletes: they must not depend on a new segment. */
+    /**
+     * When no new segment fits, 1/4 of the last one is withheld from new values, because deletes must not depend on a
+     * new segment.
+     */
     private static final int FULL_BELOW_SHARE = 4;
 
     private static final int EXHAUSTED_BELOW_SHARE = 8;
@@ -43,7 +46,7 @@ final class LogWriter {
     private final Environment environment;
     private final int maxPayload;
 
-    // Owned by the loop.
+    // Owned by the log loop.
     private final Segments segments;
     private final GroupWriter groups;
     private final GroupPause pause = new GroupPause();
@@ -53,7 +56,7 @@ final class LogWriter {
     private boolean busySinceTimer;
     private boolean stopped;
     private boolean copiesGivenUp;
-    /** How often one group was cut off. */
+    /** Consecutive rollbacks of the current batch. */
     private int cuts;
 
     private boolean resting;
@@ -64,7 +67,10 @@ final class LogWriter {
     private volatile boolean closing;
     private volatile LogReport report;
 
-    /** @param owners the log's own loop is the last. @param sealed hears of each segment that is finished, on the loop */
+    /**
+     * @param owners the callback loops; the last is the log loop
+     * @param sealed called on the log loop for each segment that is sealed
+     */
     LogWriter(Log.Setup setup, Loop loop, Loop[] owners, Worker files, RecoveredLog log, Consumer<Sealed> sealed)
             throws IOException {
         this.config = setup.config();
@@ -88,7 +94,7 @@ final class LogWriter {
         this.report = makeReport();
     }
 
-    /** Starts the timers and the making of the next segment. On the loop. */
+    /** Starts the timers and the allocation of the next segment. Call on the log loop. */
     void start() {
         supply.want(segments.activeNumber() + 1);
         loop.after(IDLE_MARK_NANOS, this::idleTimer);
@@ -98,9 +104,9 @@ final class LogWriter {
         }
     }
 
-    // --- any thread
+    // --- thread-safe methods ---
 
-    /** Queues it and calls the log, or tells why not, and then the entry's end hears nothing. */
+    /** See {@link Log#append}. */
     Optional<Refusal> append(LogEntry entry) {
         Optional<Refusal> refusal = offer(entry);
         if (refusal.isEmpty()) {
@@ -109,7 +115,7 @@ final class LogWriter {
         return refusal;
     }
 
-    /** As {@link #append} for a caller that will {@link #call} the log once for several. */
+    /** See {@link Log#offer}. */
     Optional<Refusal> offer(LogEntry entry) {
         if (closing) {
             return Optional.of(Refusal.FAILED);
@@ -140,12 +146,12 @@ final class LogWriter {
         return space;
     }
 
-    /** As {@link Log#headroomBytes}. */
+    /** See {@link Log#headroomBytes}. */
     long headroomBytes() {
         return Math.max(config.segmentBytes(), supply.freeBytes() - config.reserveBytes()) / FULL_BELOW_SHARE;
     }
 
-    /** Something waits. */
+    /** Schedules a write on the log loop, unless one is already pending. */
     void call() {
         if (inbox.shouldCall()) {
             loop.post(this::turn);
@@ -164,7 +170,7 @@ final class LogWriter {
         return inbox.depth();
     }
 
-    /** New segments cannot be made for writes. */
+    /** Returns true if free space is too low to allocate segments for normal writes. */
     boolean shortOfSpace() {
         return supply.full() || supply.starved();
     }
@@ -173,7 +179,7 @@ final class LogWriter {
         return supply.totalBytes();
     }
 
-    /** An append that had been taken was refused, or {@link #forgets} was told. */
+    /** Returns true if an entry was rejected after it had been queued, or if {@link #forgets} was called. */
     boolean forgot() {
         return forgot;
     }
@@ -182,7 +188,7 @@ final class LogWriter {
         forgot = true;
     }
 
-    /** Takes no more, writes what is queued, forces it, then runs {@code done} on the loop. */
+    /** Rejects new entries, writes and syncs the queued ones, then runs {@code done} on the log loop. */
     void close(Runnable done) {
         closing = true;
         loop.post(() -> {
@@ -191,11 +197,11 @@ final class LogWriter {
         });
     }
 
-    // --- compaction, on the loop
+    // --- compaction (log loop) ---
 
     /**
-     * Takes a sealed segment out of the log. Everything that was written is durable then, so that an entry is never removed for a copy
-     * that a power cut takes back.
+     * Removes a sealed segment from the log. Syncs first, so that a power loss cannot undo the writes that superseded
+     * the segment's entries.
      */
     SegmentGaps remove(Sealed removed, SegmentGaps gaps) {
         try {
@@ -208,25 +214,27 @@ final class LogWriter {
         return now;
     }
 
-    /** Space was given back. */
+    /** Rechecks the free space after files were deleted. */
     void lookAtDisk() {
         supply.look();
     }
 
-    /** From now on copies that wait for space are refused: none is given back for them. */
+    /**
+     * From now on, rejects relocated entries that wait for space. Compaction has stopped, so no space will be freed.
+     */
     void giveUpCopies() {
         copiesGivenUp = true;
         call();
     }
 
-    // --- a turn
+    // --- writing a batch (log loop) ---
 
     private void turn() {
         if (pausing) {
             return;
         }
         if (pause.isWorthwhile(lastGroup, inbox.depth())) {
-            pausing = true; // the givers of further entries need not call
+            pausing = true; // the wakeup stays pending, so producers do not post further ones
             loop.after(GroupPause.NANOS, () -> {
                 pausing = false;
                 write();
@@ -288,7 +296,11 @@ final class LogWriter {
         whenEmpty.run();
     }
 
-    /** False when the next segment is not there yet. @param needs the version of the format that it has at least */
+    /**
+     * Seals the active segment and switches to the next. Returns false if the next one is not ready.
+     *
+     * @param needs minimum format version of the new segment
+     */
     private boolean rotate(int needs) throws IOException {
         DiskFile next = supply.take();
         if (next == null) {
@@ -297,7 +309,7 @@ final class LogWriter {
         segments.force();
         Sealed finished = segments.rotate(next, needs, groups.hlcFloor());
         if (finished == null) {
-            supply.missed(); // another is made in its place, when there is space
+            supply.missed(); // a replacement is allocated once there is space
             return false;
         }
         supply.want(segments.activeNumber() + 1);
@@ -305,9 +317,9 @@ final class LogWriter {
         return true;
     }
 
-    // --- a disk that is full
+    // --- full disk ---
 
-    /** A disk that says at each fsync that it is full is not asked without pause. */
+    /** Backs off, so that a disk that fails every fsync for lack of space is not retried in a tight loop. */
     private void rest() {
         resting = true;
         loop.after(DISK_CHECK_NANOS, () -> {
@@ -329,15 +341,17 @@ final class LogWriter {
             }
             written();
         } else if (whenEmpty != null && supply.starved()) {
-            fail(new DiskFullException("the last entries cannot be written"));
+            fail(new DiskFullException("cannot write the remaining log entries at shutdown: the disk is full"));
         } else {
-            supply.claim(SegmentSupply.Claim.DELETES); // they were taken, and nothing else goes on before them
+            supply.claim(SegmentSupply.Claim.DELETES); // the batch was already accepted and blocks all later entries
         }
     }
 
     /**
-     * Nothing that waits was written, so "not applied" is true. What is not refused waits in its order; when a copy is among it the
-     * segment may come out of the reserve, also if something else is first: compaction is what makes space for both.
+     * Rejects the queued entries that may not wait for space. None of them was written, so "not applied" is accurate.
+     *
+     * <p>The other entries stay queued in order. If any of them is a relocated entry, the next segment may use the
+     * entire reserve, even if that entry is not first: compaction frees the space for all of them.
      */
     private void refuseWhileFull() {
         if (!shortOfSpace() && whenEmpty == null) {
@@ -373,9 +387,12 @@ final class LogWriter {
         call();
     }
 
-    // --- timers
+    // --- timers ---
 
-    /** After work the durable LSN on disk is one group old; an idle log says that the last group is durable too. */
+    /**
+     * Writes an idle mark when the log has no work. A batch header records only the durability of earlier batches, so
+     * recovery would otherwise treat the last batch as unsynced. Also samples the CPU load.
+     */
     private void idleTimer() {
         if (stopped || closing) {
             return;
@@ -414,7 +431,10 @@ final class LogWriter {
         }
     }
 
-    /** Any I/O error of the log. On the loop. Nothing that waits is answered: the next start goes on from what is on the disk. */
+    /**
+     * Stops the log after an I/O error. Pending entries get no callback; the next start recovers from the disk. Runs on
+     * the log loop.
+     */
     private void fail(IOException broken) {
         stopped = true;
         closing = true;

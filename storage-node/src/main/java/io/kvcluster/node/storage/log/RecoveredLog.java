@@ -3,14 +3,14 @@ package io.kvcluster.node.storage.log;
 import java.util.List;
 
 /**
- * What recovery made of the log directory: everything in it is durable now.
+ * The result of log recovery. All of its contents are durable.
  *
- * @param sealed in order; the active segment is not among them
- * @param format of the active segment
- * @param position where the active segment goes on
- * @param lastLsn the last given, durable
- * @param hlcFloor no stamp up to it may be given again
- * @param damages what was lost though it was durable once
+ * @param sealed the sealed segments in order, without the active one
+ * @param format format version of the active segment
+ * @param position write offset in the active segment
+ * @param lastLsn the last assigned LSN
+ * @param hlcFloor HLC timestamps up to this value must not be issued again
+ * @param damages losses of data that had been durable
  * @param gaps segments that compaction removed
  */
 public record RecoveredLog(
@@ -29,17 +29,22 @@ public record RecoveredLog(
         damages = List.copyOf(damages);
     }
 
-    /** @param copied valid entries that were not known durable. @param lost something of the tail was invalid and was cut */
+    /**
+     * The outcome for the unsynced tail.
+     *
+     * @param copied number of valid entries that were not known to be durable
+     * @param lost whether part of the tail was invalid and was discarded
+     */
     public record Tail(long copied, boolean lost) {
         static final Tail NONE = new Tail(0, false);
     }
 
     /**
-     * Something that was durable once and is lost.
+     * A loss of data that had been durable.
      *
-     * @param records how many are missing, 0 when that is unknown
+     * @param records number of missing entries, or 0 if unknown
      */
     public record Damage(int segment, long records, String what) {
-        static final String DURABLE_NOT_VALID = "records that were durable are not valid";
+        static final String DURABLE_NOT_VALID = "durable records are corrupt or missing";
     }
 }

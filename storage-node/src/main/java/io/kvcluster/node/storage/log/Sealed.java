@@ -1,10 +1,10 @@
 package io.kvcluster.node.storage.log;
 
 /**
- * A segment that is not written any more, or the active one as far as it was written at a moment.
+ * A sealed segment, or a snapshot of the active one.
  *
- * @param lastLsn it holds exactly firstLsn..lastLsn, or {@link #UNKNOWN} when a damaged header hides that
- * @param end bytes that count
+ * @param lastLsn the segment holds exactly the LSNs from its first to this one; {@link #UNKNOWN} if a header is damaged
+ * @param end number of valid bytes
  */
 public record Sealed(SegmentFile segment, long lastLsn, int end) {
     static final long UNKNOWN = -1;

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Tells a visitor what a segment holds: from its index file when that is valid, else from the segment itself. Any thread that may block. */
+/**
+ * Lists the entries of a segment from its index file, or by scanning the segment if that file is missing or invalid.
+ * Thread-safe; methods block.
+ */
 final class SegmentContents {
     private final Disk disk;
     private final LogFormats formats;
@@ -17,7 +20,7 @@ final class SegmentContents {
         this.formats = formats;
     }
 
-    /** What the segment should hold and does not. */
+    /** Visits the indexed entries and returns the damage found, if any. */
     Optional<Damage> visit(Sealed sealed, EntryVisitor visitor) throws IOException {
         SegmentIndex index = new SegmentIndex(disk, formats, sealed);
         if (index.isValid()) {
@@ -27,7 +30,10 @@ final class SegmentContents {
         return scan(sealed, visitor);
     }
 
-    /** As {@link #visit} for a visitor of {@link EntryType#counted} entries alone: most segments have none, and their index files say so. */
+    /**
+     * Like {@link #visit}, but skips the segment if its index file shows that it has no {@link EntryType#counted}
+     * entries.
+     */
     Optional<Damage> visitCounted(Sealed sealed, EntryVisitor visitor) throws IOException {
         return new SegmentIndex(disk, formats, sealed).counted().orElse(1) > 0
                 ? visit(sealed, visitor)
@@ -35,8 +41,8 @@ final class SegmentContents {
     }
 
     /**
-     * Writes the segment's index file, unless entries are missing: an index without them would hide the damage. Gives back the
-     * space that was allocated beyond the segment's end.
+     * Writes the segment's index file and truncates the segment's unused preallocated space. Writes no index file if
+     * entries are missing, because it would hide the damage.
      */
     Optional<Damage> index(Sealed sealed) throws IOException {
         if (new SegmentIndex(disk, formats, sealed).counted().isPresent()) {
@@ -99,7 +105,7 @@ final class SegmentContents {
 
         @Override
         public void invalid(int from, int to) {
-            // Known by the LSNs that are missing.
+            // Damage is detected from the missing LSNs.
         }
     }
 }

@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment on disk.
+ * An open segment file.
  *
- * @param firstLsn of the entries that it holds, or the next to come
- * @param readers keep it from being removed
+ * @param firstLsn LSN of the first entry, or the next LSN if the segment is empty
+ * @param readers the reference count that delays deletion
  */
 record SegmentFile(int number, long firstLsn, DiskFile file, Readers readers) {
     static final String DIRECTORY = "log";
@@ -23,14 +23,14 @@ record SegmentFile(int number, long firstLsn, DiskFile file, Readers readers) {
         this(number, firstLsn, file, new Readers());
     }
 
-    /** Counts the readers of a segment, which is removed when there are none. Any thread. */
+    /** Counts the references to a segment, which is deleted when none is left. Thread-safe. */
     static final class Readers {
-        /** The log holds it too. */
+        /** Starts at 1 for the log's own reference. */
         private final AtomicInteger holders = new AtomicInteger(1);
 
         private volatile Runnable whenFree = () -> {};
 
-        /** False when the segment is removed. Each true needs one {@link #leave}. */
+        /** Acquires a reference, to be released with {@link #leave}. Returns false if the segment was removed. */
         boolean enter() {
             return holders.getAndUpdate(now -> now == 0 ? 0 : now + 1) > 0;
         }
@@ -41,7 +41,10 @@ record SegmentFile(int number, long firstLsn, DiskFile file, Readers readers) {
             }
         }
 
-        /** The log lets it go, once; {@code then} runs on the thread of the last reader. */
+        /**
+         * Releases the log's own reference; call once. {@code then} runs on the thread that releases the last
+         * reference.
+         */
         void retire(Runnable then) {
             whenFree = then;
             leave();
@@ -56,7 +59,7 @@ record SegmentFile(int number, long firstLsn, DiskFile file, Readers readers) {
         return DIRECTORY + "/" + String.format(Locale.ROOT, "%08x", number) + suffix;
     }
 
-    /** The number in a file's name, or -1 when it is not a segment's. */
+    /** Returns the segment number in a file name, or -1 if the file is not a segment. */
     static int number(String fileName) {
         return fileName.matches("[0-9a-f]{8}\\.seg") ? Integer.parseUnsignedInt(fileName.substring(0, 8), 16) : -1;
     }
@@ -68,7 +71,7 @@ record SegmentFile(int number, long firstLsn, DiskFile file, Readers readers) {
         return header != null && header.number() == number ? header : null;
     }
 
-    /** Gives a written and forced file its name, durably: from here on it is part of the log. */
+    /** Durably renames a synced temporary file to its final name, which makes it part of the log. */
     static void publish(Disk disk, String temporary, int number) throws IOException {
         disk.rename(temporary, name(number));
         disk.syncDirectory(DIRECTORY);

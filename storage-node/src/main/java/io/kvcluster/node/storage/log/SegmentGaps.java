@@ -9,11 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which segments compaction removed, so that recovery tells them from segments that are missing. Each segment's header ends the
- * one before it; what the removed ones said of the one that stayed is kept here. Saved before a file is deleted: a file that is
- * named here and still there is deleted at the next start.
+ * Records the segments that compaction removed, so that recovery can distinguish them from lost segments.
  *
- * @param gaps between segments that are there, in no order; fewer than these
+ * <p>A segment header holds the end position of the preceding segment. When a segment is removed, that position is
+ * preserved here. The record is saved before files are deleted; a listed file that still exists is deleted at the next
+ * start.
+ *
+ * @param gaps unordered; there are no more gaps than remaining segments
  */
 record SegmentGaps(List<Gap> gaps) {
     static final String NAME = "compacted";
@@ -25,13 +27,15 @@ record SegmentGaps(List<Gap> gaps) {
     }
 
     /**
-     * Segments that were removed between two that are there.
+     * A run of removed segments.
      *
-     * @param previous the segment before them, 0 for none, and {@code previousEnd} the bytes of it that count
-     * @param firstLsn the first after {@code previous}; 0 when that was unknown
-     * @param from the smallest number in the gap, {@code to} the largest
-     * @param lastLsn the greatest of them, at least
-     * @param hlcFloor no stamp up to it may be given again
+     * @param previous the segment before the gap, or 0 if there is none
+     * @param previousEnd number of valid bytes in that segment
+     * @param firstLsn the first LSN after that segment, or 0 if unknown
+     * @param from the lowest segment number in the gap
+     * @param to the highest segment number in the gap
+     * @param lastLsn at least the highest LSN in the gap
+     * @param hlcFloor HLC timestamps up to this value must not be issued again
      */
     record Gap(int previous, int previousEnd, long firstLsn, int from, int to, long lastLsn, long hlcFloor) {
         boolean contains(int number) {
@@ -39,7 +43,7 @@ record SegmentGaps(List<Gap> gaps) {
         }
     }
 
-    /** Without the file, or with a damaged one, segments that are not there count as missing. */
+    /** Reads the gaps. If the file is absent or damaged, compacted segments count as lost. */
     static SegmentGaps read(Disk disk) throws IOException, StoreException {
         try {
             return SmallFile.read(disk, NAME, SegmentGaps.class).orElse(NONE);
@@ -47,7 +51,9 @@ record SegmentGaps(List<Gap> gaps) {
             if (damaged.kind() == StoreException.Kind.NEWER_FORMAT) {
                 throw damaged;
             }
-            log.error("Segments that were compacted will count as missing: {}", damaged.getMessage());
+            log.error(
+                    "Failed to read the list of compacted segments; they will count as missing: {}",
+                    damaged.getMessage());
             return NONE;
         }
     }
@@ -60,7 +66,7 @@ record SegmentGaps(List<Gap> gaps) {
         return gaps.stream().anyMatch(gap -> gap.contains(number));
     }
 
-    /** The segment that comes before what a header calls its previous one, now. */
+    /** Maps the predecessor named in a segment header to the nearest one that was not compacted. */
     int presentBefore(int previous) {
         return gaps.stream()
                 .filter(gap -> gap.contains(previous))
@@ -69,11 +75,16 @@ record SegmentGaps(List<Gap> gaps) {
                 .orElse(previous);
     }
 
-    @Nullable Gap after(int segment) {
+    @Nullable
+    Gap after(int segment) {
         return gaps.stream().filter(gap -> gap.previous == segment).findFirst().orElse(null);
     }
 
-    /** @param before the segment before it that is there, null for none */
+    /**
+     * Returns a copy that also records {@code removed}, merging adjacent gaps.
+     *
+     * @param before the remaining segment that precedes it, or null if there is none
+     */
     SegmentGaps with(@Nullable Sealed before, Sealed removed, long hlcFloor) {
         int previous = before == null ? 0 : before.number();
         Gap left = after(previous);
@@ -94,9 +105,9 @@ record SegmentGaps(List<Gap> gaps) {
         return new SegmentGaps(all);
     }
 
-    /** The greatest LSN that was given in a segment that is gone. */
+    /** Returns the highest LSN of any removed segment. */
     long lastLsn() {
-        // earlier releases noted the greatest number there is for a segment in which nothing was valid
+        // Earlier releases stored Long.MAX_VALUE for a segment without valid entries.
         return gaps.stream()
                 .mapToLong(Gap::lastLsn)
                 .filter(lsn -> lsn < Long.MAX_VALUE)

@@ -5,15 +5,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first page of a segment. It is durable before the segment gets its name, and it closes the segment before it: what lies
- * there after {@code previousEnd} is no part of the log.
+ * The first page of a segment. It is durable before the segment gets its final name. It also seals the preceding
+ * segment: bytes after {@code previousEnd} are not part of the log.
  *
- * @param format the version that its entries need, 1..{@link #FORMAT}; never less than that of the segment before
- * @param previous number of the segment before, 0 for the first
- * @param previousEnd bytes of it that count
- * @param firstLsn the smallest LSN that the segment may hold
- * @param durableLsn known durable when the segment was named
- * @param hlcFloor the largest HLC reserved or recorded before
+ * @param format the format version that the entries need, 1..{@link #FORMAT}; never lower than the preceding segment's
+ * @param previous number of the preceding segment, or 0 for the first
+ * @param previousEnd number of valid bytes in the preceding segment
+ * @param firstLsn the lowest LSN that the segment may hold
+ * @param durableLsn the highest durable LSN when the segment got its final name
+ * @param hlcFloor the highest HLC timestamp reserved or written before this segment
  */
 record SegmentHeader(
         int format,
@@ -26,7 +26,7 @@ record SegmentHeader(
         long hlcFloor,
         int incarnation) {
     static final int BYTES = 4096;
-    /** The greatest version that this software reads. 2: entries of Raft groups. */
+    /** The highest format version that this software reads. Version 2 added Raft entries. */
     static final int FORMAT = 2;
 
     private static final long MAGIC = 0x4b56_4c4f_4753_4547L; // "KVLOGSEG"
@@ -49,7 +49,11 @@ record SegmentHeader(
         return page.clear();
     }
 
-    /** Null when the page is damaged. @throws StoreException when newer software wrote it */
+    /**
+     * Returns the header, or null if the page is damaged.
+     *
+     * @throws StoreException if the format version is too new
+     */
     static @Nullable SegmentHeader decode(ByteBuffer page, String name) throws StoreException {
         if (page.remaining() < BYTES || page.getLong() != MAGIC) {
             return null;
@@ -74,11 +78,11 @@ record SegmentHeader(
         return header;
     }
 
-    /** Of what stands before the buffer's position. */
+    /** Returns the checksum of the bytes before the buffer's position. */
     private static int crc(ByteBuffer page) {
         CRC32C crc = new CRC32C();
         crc.update(page.duplicate().flip());
-        Invariant.check(page.position() < FIELDS, "a segment's header fits");
+        Invariant.check(page.position() < FIELDS, "the segment header fields must fit in their reserved bytes");
         return (int) crc.getValue();
     }
 }

@@ -9,12 +9,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index file of a sealed segment: what there is to know of each entry, without its value. A head that counts the
- * {@link EntryType#counted} entries, then blocks (u32 length, u32 CRC32C over block number and bytes, bytes), then an empty block that
- * counts them. It is valid whole or not at all; without it the segment itself is read.
+ * The index file of a sealed segment, which lists its entries without their values.
+ *
+ * <p>The file has a header with the number of {@link EntryType#counted} entries, then blocks (u32 length, u32 CRC32C of
+ * block number and bytes, bytes), then an empty block whose checksum covers the block count. If any part is invalid,
+ * the whole file is ignored and the segment is scanned.
  */
 final class SegmentIndex {
-    /** Its name on disk is older than the file's present use. */
+    /** The suffix is historical. These files are not specific to hinted handoff. */
     static final String SUFFIX = ".hints";
 
     private static final String TEMPORARY = SUFFIX + SegmentFile.TEMPORARY;
@@ -32,7 +34,7 @@ final class SegmentIndex {
     private final Sealed sealed;
     private final String name;
 
-    /** It need not exist. */
+    /** The file need not exist. */
     SegmentIndex(Disk disk, LogFormats formats, Sealed sealed) {
         this.disk = disk;
         this.formats = formats;
@@ -42,7 +44,7 @@ final class SegmentIndex {
 
     // --- reading ---
 
-    /** True when the segment has a file that is whole and tells of all that the segment holds. */
+    /** Returns true if the file exists, is intact and covers the whole segment. */
     boolean isValid() {
         try {
             return disk.exists(name) && read(null);
@@ -51,7 +53,9 @@ final class SegmentIndex {
         }
     }
 
-    /** How many entries of counted types the segment has; empty when no file with a valid head says it. */
+    /**
+     * Returns the number of {@link EntryType#counted} entries, or empty if the file is absent or its header is invalid.
+     */
     OptionalInt counted() throws IOException {
         if (!disk.exists(name)) {
             return OptionalInt.empty();
@@ -63,14 +67,18 @@ final class SegmentIndex {
         }
     }
 
-    /** @throws IOException when it is not valid: check first */
+    /**
+     * Visits all entries. Check {@link #isValid} first.
+     *
+     * @throws IOException if the file is invalid
+     */
     void visit(EntryVisitor visitor) throws IOException {
         if (!read(visitor)) {
             throw new IOException(name + " changed while it was read");
         }
     }
 
-    /** False when damaged. */
+    /** Returns false if the file is damaged. */
     private boolean read(@Nullable EntryVisitor visitor) throws IOException {
         try (DiskFile file = disk.open(name)) {
             ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
@@ -92,7 +100,10 @@ final class SegmentIndex {
         }
     }
 
-    /** A segment whose header is damaged does not know its own bounds; its index file does. */
+    /**
+     * Checks that the file header matches the segment. If a damaged segment header left the bounds unknown, trusts
+     * those in the index file.
+     */
     private boolean fits(ByteBuffer found) {
         if (found.remaining() < HEAD_BYTES) {
             return false;
@@ -124,7 +135,7 @@ final class SegmentIndex {
             byte code = block.get();
             EntryType type = formats.type(code);
             if (type == null) {
-                throw new IOException(name + " names entries of type " + code + ", which this software does not know");
+                throw new IOException(name + " contains entries of unknown type " + code);
             }
             int partition = block.getInt();
             long lsn = block.getLong();
@@ -138,7 +149,7 @@ final class SegmentIndex {
 
     // --- writing ---
 
-    /** Collects and writes one. */
+    /** Writes the index file of one segment. */
     static final class Writer implements EntryVisitor, AutoCloseable {
         private final Disk disk;
         private final Sealed sealed;
@@ -192,7 +203,7 @@ final class SegmentIndex {
             blocks++;
         }
 
-        /** Makes it durable and gives it its name. */
+        /** Syncs the file and gives it its final name. */
         void finish() throws IOException {
             flush();
             writeBlock(ByteBuffer.allocate(0));
@@ -202,7 +213,7 @@ final class SegmentIndex {
             disk.syncDirectory(SegmentFile.DIRECTORY);
         }
 
-        /** Without {@link #finish} nothing stays. */
+        /** Deletes the file unless {@link #finish} has completed. */
         @Override
         public void close() throws IOException {
             file.close();
@@ -210,7 +221,10 @@ final class SegmentIndex {
         }
     }
 
-    /** u64 magic, u32 number, u32 end, u64 last LSN, u32 CRC32C of the rest, u32 counted entries. */
+    /**
+     * Encodes the header: u64 magic, u32 segment number, u32 end, u64 last LSN, u32 CRC32C of the other fields, u32
+     * counted entries.
+     */
     private static ByteBuffer head(int number, int end, long lastLsn, int counted) {
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
         head.putLong(MAGIC)

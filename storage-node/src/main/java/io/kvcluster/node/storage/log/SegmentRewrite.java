@@ -2,30 +2,41 @@ package io.kvcluster.node.storage.log;
 
 import java.util.List;
 
-/** One user's part in a segment's way out of the log: slice by slice what is live, then what has to stay although it is not. */
+/**
+ * One log user's part of a compaction round. It first relocates live entries slice by slice, then selects the dead
+ * entries that must be retained.
+ */
 public interface SegmentRewrite {
     /**
-     * Has every live entry of these appended again, and names the copy instead of it when that is durable; what shall be durable before the
-     * segment goes may be appended too. On the log's loop.
+     * Relocates the live entries of a slice and switches to each new location once it is durable. May also append other
+     * entries that must be durable before the segment is removed. Runs on the log loop.
      *
-     * @param entries of the user's types, in the order of the segment
-     * @param copies ends when all of it has
+     * @param entries the entries of this user's types, in segment order
+     * @param copies tracks the appends of this slice
      */
     void rewrite(List<StoredEntry> entries, Copies copies);
 
-    /** Some entries were not live and may have to stay: {@link #survivors} decides. On the log's loop, after the last slice. */
+    /**
+     * Returns true if some dead entries may have to be retained, which {@link #survivors} then decides. Runs on the log
+     * loop after the last slice.
+     */
     boolean isUndecided();
 
     /**
-     * <b>Must</b>: what hides something (a tombstone, a drop, the end of a prefix) leaves the log only when no other segment holds what it
-     * hides, because a rebuild would bring that back. On a worker, once.
+     * Selects the dead entries to retain. Runs once, on a worker.
      *
-     * @param others every segment but the one that goes, the active one included
-     * @return offsets of the entries that have to stay
+     * <p><b>Must</b>: an entry that shadows others (a tombstone, a partition drop or a hint acknowledgement) stays in
+     * the log while another segment holds an entry that it shadows. A rebuild would otherwise resurrect that entry.
+     *
+     * @param others summaries of all other segments, including the active one
+     * @return the offsets of the entries to retain
      */
     List<Integer> survivors(List<SegmentSummary> others);
 
-    /** The user read the log again since this began, and may name what it had forgotten: the segment stays for now. On the log's loop. */
+    /**
+     * Returns true if the user has reread the log during this round and may again reference entries that it had
+     * dropped. The segment is then kept for now. Runs on the log loop.
+     */
     default boolean isOutdated() {
         return false;
     }

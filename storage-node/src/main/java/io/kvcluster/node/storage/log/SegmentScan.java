@@ -9,16 +9,21 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds everything in a segment that is valid, whatever lies between: after a page that is not what was written it looks at each
- * multiple of 8 for the next entry. Reads through a window, so that a segment needs no heap of its own size.
+ * Finds all valid entries in a segment. After corrupt bytes, it tries every 8-byte boundary for the next entry. Reads
+ * through a window, so that the segment does not have to fit on the heap.
  */
 final class SegmentScan {
-    /** Hears what is found, in the order of the file. */
+    /** Receives the scan results in file order. */
     interface Visitor {
-        /** @param payloadAt where the payload starts in {@code buffer}; unless the scan says otherwise, both are good only during the call */
+        /**
+         * Receives a valid entry. The buffer is valid only during the call, unless the scan is {@link
+         * SegmentScan#inSlices in slices}.
+         *
+         * @param payloadAt position of the payload in {@code buffer}
+         */
         void found(Head head, ByteBuffer buffer, int payloadAt) throws IOException;
 
-        /** Bytes that are no entry and not all zero. */
+        /** Receives a byte range that is neither an entry nor all zeros. */
         void invalid(int from, int to);
     }
 
@@ -27,9 +32,12 @@ final class SegmentScan {
     private final DiskFile file;
     private final LogFormat format;
     private final int end;
-    /** Each call of {@link #next} fills one window of its own, which is kept until it is {@link #free given back}. */
+    /**
+     * Whether each call of {@link #next} uses its own window, which stays valid until it is passed to {@link
+     * #free(ByteBuffer)}.
+     */
     private final boolean slices;
-    /** Windows that can be filled again. */
+    /** Windows available for reuse. */
     private final Queue<ByteBuffer> free = new ConcurrentLinkedQueue<>();
 
     private final int windowBytes;
@@ -38,12 +46,15 @@ final class SegmentScan {
     private int at = SegmentHeader.BYTES;
     private int invalidFrom = -1;
 
-    /** @param end bytes of the segment that count */
+    /** @param end number of valid bytes in the segment */
     SegmentScan(DiskFile file, LogFormat format, int end) throws IOException {
         this(file, format, end, WINDOW, false);
     }
 
-    /** What its visitor hears of in one call of {@link #next} lies in one {@link #window}, of about so many bytes of the segment. */
+    /**
+     * Creates a scan in which all entries of one {@link #next} call share one {@link #window()} of about {@code bytes}
+     * bytes.
+     */
     static SegmentScan inSlices(DiskFile file, LogFormat format, int end, int bytes) throws IOException {
         return new SegmentScan(file, format, end, bytes, true);
     }
@@ -61,19 +72,19 @@ final class SegmentScan {
         while (next(Integer.MAX_VALUE, visitor)) {}
     }
 
-    /** The one that the last call of {@link #next} filled. */
+    /** Returns the window that the last call of {@link #next} filled. */
     ByteBuffer window() {
         return window;
     }
 
-    /** Nobody reads the window any more. Any thread. */
+    /** Releases a window for reuse. Thread-safe. */
     void free(ByteBuffer read) {
-        if (read.capacity() == windowBytes) { // else made for one large entry
+        if (read.capacity() == windowBytes) { // other sizes were allocated for a single large entry
             free.add(read);
         }
     }
 
-    /** Goes on for about so many bytes. False at the end. */
+    /** Scans about {@code bytes} more bytes. Returns false at the end of the segment. */
     boolean next(int bytes, Visitor visitor) throws IOException {
         int stop = (int) Math.min(end, (long) at + bytes);
         if (slices) {
@@ -119,7 +130,7 @@ final class SegmentScan {
         return format.read(window, at - windowAt, at, length);
     }
 
-    /** What lies there, whether it is an entry or not, can be looked at without another window. */
+    /** Returns true if the bytes at the current position can be examined without moving the window. */
     private boolean isWholeInWindow() {
         int left = windowAt + window.limit() - at;
         return left >= LogFormat.HEADER && left >= format.claimedLength(window, at - windowAt);
@@ -129,7 +140,7 @@ final class SegmentScan {
         return window.getLong(at - windowAt) == 0;
     }
 
-    /** Makes the bytes visible in the window. */
+    /** Loads the byte range into the window if necessary. */
     private void show(int at, int length) throws IOException {
         if (at >= windowAt && at + length <= windowAt + window.limit()) {
             return;
@@ -142,7 +153,7 @@ final class SegmentScan {
         file.read(window, at);
         window.flip();
         if (window.limit() < length) {
-            throw new IOException("segment file is shorter than a moment ago");
+            throw new IOException("the segment file was truncated while it was read");
         }
     }
 }

@@ -4,9 +4,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a segment may hold, in about two bytes per key: enough to say that it holds nothing older of a key. A Bloom filter of the keys
- * (16 bits and 8 probes a key: 6 in 10,000 wrong answers, all of them on the safe side), and by type and {@link EntryType#group} the
- * smallest and the greatest LSN. Immutable once built.
+ * A compact summary of a segment, about two bytes per key, that can prove that the segment has no older entry of a key.
+ * Immutable once built.
+ *
+ * <p>It consists of a Bloom filter of the keys and the LSN range per entry type and {@link EntryType#group}. With 16
+ * bits and 8 probes per key, the filter has 6 false positives in 10,000. A false positive only retains an entry for
+ * longer.
  */
 public final class SegmentSummary implements EntryVisitor {
     private static final int BITS_PER_KEY = 16;
@@ -21,12 +24,12 @@ public final class SegmentSummary implements EntryVisitor {
         private long last;
     }
 
-    /** @param entries that will be told at most */
+    /** @param entries upper bound on the number of entries */
     public SegmentSummary(long entries) {
         this.bits = new long[(int) Math.max(1, (entries * BITS_PER_KEY + Long.SIZE - 1) / Long.SIZE)];
     }
 
-    /** Of a key of a partition, the same in every process. */
+    /** Hashes a partition and key. The result is the same in every process. */
     public static long hash(int partition, byte[] key) {
         long hash = mix(partition + GOLDEN);
         long word = key.length;
@@ -69,7 +72,11 @@ public final class SegmentSummary implements EntryVisitor {
         return (int) Math.unsignedMultiplyHigh(spread, (long) bits.length * Long.SIZE);
     }
 
-    /** False when it certainly holds no entry of the key. @param hash of {@link #hash} */
+    /**
+     * Returns false if the segment definitely has no entry for the key.
+     *
+     * @param hash the result of {@link #hash}
+     */
     public boolean mayHold(long hash) {
         for (int probe = 0; probe < PROBES; probe++) {
             int bit = bit(hash, probe);
@@ -80,13 +87,13 @@ public final class SegmentSummary implements EntryVisitor {
         return true;
     }
 
-    /** The smallest LSN of the group's entries of this type; the greatest number there is for none. */
+    /** Returns the lowest LSN for this type and {@link EntryType#group}, or {@code Long.MAX_VALUE} if there is none. */
     public long first(EntryType type, long group) {
         Range range = ranges.getOrDefault(type, Map.of()).get(group);
         return range == null ? Long.MAX_VALUE : range.first;
     }
 
-    /** The greatest one; 0 for none. */
+    /** Returns the highest LSN for this type and {@link EntryType#group}, or 0 if there is none. */
     public long last(EntryType type, long group) {
         Range range = ranges.getOrDefault(type, Map.of()).get(group);
         return range == null ? 0 : range.last;

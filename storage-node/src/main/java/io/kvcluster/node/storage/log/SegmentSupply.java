@@ -10,9 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the next segment ready (zero-filled and forced, still without its name), and watches the free space: below the reserve
- * the disk counts as full, and a new segment is made only when the reserve remains after it, or for deletes and compaction, which give
- * back more than they take. Owned by the log's loop; the files are made by a worker.
+ * Preallocates the next segment (zero-filled, synced, under a temporary name) and monitors free space. Owned by the log
+ * loop; a worker creates the files.
+ *
+ * <p>The disk counts as full when free space is below the reserve. A segment is allocated only if the reserve stays
+ * free, except for deletes and compaction, which free more space than they use.
  */
 final class SegmentSupply {
     private final LogConfig config;
@@ -34,7 +36,7 @@ final class SegmentSupply {
     private volatile long freeBytes;
     private volatile long totalBytes;
 
-    /** @param onChange runs on the loop when a segment became ready or the disk full or not */
+    /** @param onChange runs on the log loop after each space check, which may have allocated a segment */
     SegmentSupply(
             LogConfig config, Disk disk, Worker worker, Loop loop, Consumer<IOException> onError, Runnable onChange) {
         this.config = config;
@@ -45,11 +47,13 @@ final class SegmentSupply {
         this.onChange = onChange;
     }
 
-    /** For whom the next segment is, and what has to stay free beside it. */
+    /**
+     * The purpose of the next segment, in ascending urgency. Determines the space that must stay free after allocation.
+     */
     enum Claim {
-        /** All of the reserve. */
+        /** The entire reserve must stay free. */
         WRITES,
-        /** One segment, for what compaction then copies. */
+        /** One segment must stay free, for the compaction that follows the deletes. */
         DELETES,
         COPIES;
 
@@ -66,7 +70,7 @@ final class SegmentSupply {
         }
     }
 
-    /** What the worker found. */
+    /** The result of a space check on the worker. */
     private record SupplyReport(
             Claim claim,
             long free,
@@ -78,14 +82,15 @@ final class SegmentSupply {
         return SegmentFile.path(number, SegmentFile.TEMPORARY);
     }
 
-    /** Asks for segment {@code number} to be made. */
+    /** Requests the allocation of the segment with this number. */
     void want(int number) {
         wanted = number;
         look();
     }
 
-    /** The segment asked for, once; null while it is not ready. */
-    @Nullable DiskFile take() {
+    /** Removes and returns the preallocated segment, or null if it is not ready. */
+    @Nullable
+    DiskFile take() {
         DiskFile taken = ready;
         ready = null;
         return taken;
@@ -95,7 +100,7 @@ final class SegmentSupply {
         return ready != null;
     }
 
-    /** The most urgent entry that waits for the segment is one of these. */
+    /** Sets the purpose to that of the most urgent entry that waits for the segment. */
     void claim(Claim now) {
         boolean news = now.compareTo(claim) > 0;
         claim = now;
@@ -104,28 +109,28 @@ final class SegmentSupply {
         }
     }
 
-    /** Deletes may wait for the segment: it was not yet looked whether there is room for them. */
+    /** Returns true if deletes may keep waiting, because no allocation on their behalf has failed yet. */
     boolean servesDeletes() {
         return !(starved && lookedFor != Claim.WRITES);
     }
 
-    /** The segment that was taken could not be used for lack of space; the next look makes another. */
+    /** Records that the preallocated segment was unusable for lack of space. The next check allocates another. */
     void missed() {
         starved = true;
     }
 
-    /** Whatever it says of free space: it did not take what was written. */
+    /** Sets whether the disk rejects writes, in which case it counts as full regardless of its reported free space. */
     void refusedByDisk(boolean now) {
         refusedByDisk = now;
         full = now || freeBytes < config.reserveBytes();
     }
 
-    /** The segment asked for could not be made. Any thread. */
+    /** Returns true if the requested segment could not be allocated. Thread-safe. */
     boolean starved() {
         return starved;
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     boolean full() {
         return full;
     }
@@ -138,7 +143,7 @@ final class SegmentSupply {
         return totalBytes;
     }
 
-    /** Looks at the free space, and makes the segment if one is wanted and fits. */
+    /** Checks the free space asynchronously and allocates the requested segment if it fits. */
     void look() {
         lookAgain = busy;
         if (busy) {
@@ -149,7 +154,7 @@ final class SegmentSupply {
         busy = worker.offer(() -> lookNow(make, now));
     }
 
-    /** First look, before the loop runs. */
+    /** Checks the free space synchronously, before the log loop starts. */
     void lookFirst() throws IOException {
         apply(new SupplyReport(claim, disk.freeBytes(), disk.totalBytes(), false, null));
     }

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of an open log: the active segment, which is written and forced here, and the sealed ones before it. Everything in a
- * segment is durable before the next one gets its name. Owned by the log's loop, but for what any thread may ask.
+ * The files of an open log: the sealed segments and the active segment, which this class writes and syncs. A segment is
+ * fully durable before its successor gets its final name. Owned by the log loop, except for methods marked thread-safe.
  */
 final class Segments {
     private final Disk disk;
@@ -60,12 +60,12 @@ final class Segments {
         files = all;
     }
 
-    /** Any thread. Empty when it was removed. */
+    /** Returns the segment, or empty if it was removed. Thread-safe. */
     Optional<SegmentFile> file(int number) {
         return Optional.ofNullable(files.get(number));
     }
 
-    /** The greatest LSN that is durable. Any thread. */
+    /** Returns the highest durable LSN. Thread-safe. */
     long durableLsn() {
         return durableLsn;
     }
@@ -78,22 +78,27 @@ final class Segments {
         return sealed.size() + 1;
     }
 
-    /** Of the active segment. */
+    /** Returns the codec of the active segment. */
     LogFormat format() {
         return format;
     }
 
-    /** Of the active segment's format: it takes entries that are {@link LogEntry#since} that one. */
+    /**
+     * Returns the format version of the active segment. It accepts entries whose {@link LogEntry#since} is no higher.
+     */
     int version() {
         return version;
     }
 
-    /** Where the active segment goes on. */
+    /** Returns the write offset in the active segment. */
     int position() {
         return position;
     }
 
-    /** Of the active segment, which an earlier start may have made for a smaller disk. */
+    /**
+     * Returns the file size of the active segment. An earlier run on a smaller disk may have created it below the
+     * configured size.
+     */
     long length() {
         return length;
     }
@@ -102,7 +107,7 @@ final class Segments {
         return active.number();
     }
 
-    /** The greatest LSN that was written. */
+    /** Returns the highest LSN written, synced or not. */
     long writtenLsn() {
         return writtenLsn;
     }
@@ -111,7 +116,11 @@ final class Segments {
         return unforced;
     }
 
-    /** Appends a group. @param lastLsn the greatest in it */
+    /**
+     * Appends an encoded batch without syncing it.
+     *
+     * @param lastLsn the highest LSN in the batch
+     */
     void write(ByteBuffer group, long lastLsn) throws IOException {
         int length = group.remaining();
         active.file().write(group, position);
@@ -121,7 +130,7 @@ final class Segments {
         unforced = true;
     }
 
-    /** Makes everything durable that was written. */
+    /** Syncs all written data to disk. */
     void force() throws IOException {
         if (!unforced) {
             return;
@@ -133,7 +142,7 @@ final class Segments {
         durableLsn = writtenLsn;
     }
 
-    /** The segment ends here: what was written after it counts as not written. Everything before it is durable. */
+    /** Ends the active segment at {@code end} and disregards the bytes after it. All earlier bytes must be durable. */
     void cutOff(int end, long lastLsn) {
         position = end;
         writtenLsn = lastLsn;
@@ -141,13 +150,15 @@ final class Segments {
     }
 
     /**
-     * Goes on in the next segment. What was written is forced.
+     * Seals the active segment, which the caller must have synced, and switches to the next.
      *
-     * @param next not yet named
-     * @param needs the version that it has at least
-     * @return the segment that is finished; null when the disk was full: nothing changed, and {@code next} is closed
+     * @param next the preallocated file, still under its temporary name
+     * @param needs minimum format version of the new segment
+     * @return the sealed segment, or null if the disk was full, in which case {@code next} is closed and nothing else
+     *     changes
      */
-    @Nullable Sealed rotate(DiskFile next, int needs, long hlcFloor) throws IOException {
+    @Nullable
+    Sealed rotate(DiskFile next, int needs, long hlcFloor) throws IOException {
         int number = active.number() + 1;
         SegmentHeader header = new SegmentHeader(
                 Math.max(version, needs),
@@ -180,13 +191,13 @@ final class Segments {
     }
 
     /**
-     * Takes a sealed segment out of the log: later readers do not find it.
+     * Removes a sealed segment from the log, so that new readers do not find it.
      *
-     * @return what recovery has to know of it
+     * @return the updated gaps, which recovery needs
      */
     SegmentGaps remove(Sealed removed, SegmentGaps gaps, long hlcFloor) {
         int index = sealed.indexOf(removed);
-        Invariant.check(index >= 0, "a segment is removed once");
+        Invariant.check(index >= 0, "the segment to remove must be a sealed segment of this log");
         SegmentGaps now = gaps.with(index == 0 ? null : sealed.get(index - 1), removed, hlcFloor);
         sealed.remove(index);
         meter.removed(removed.end());

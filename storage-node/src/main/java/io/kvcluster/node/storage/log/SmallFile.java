@@ -14,12 +14,14 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small file of one JSON object, replaced whole: temporary file, fsync, rename, fsync of the directory. A last line carries the
- * CRC32C of the JSON, so that a damaged file is known as damaged. Members that are not known are passed over; what older software must not
- * pass over comes with a greater {@code formatVersion}.
+ * Reads and writes small metadata files that hold one JSON object.
+ *
+ * <p>A write replaces the file atomically: temporary file, fsync, rename, fsync of the directory. The last line holds
+ * the CRC32C of the JSON. Unknown fields are ignored, so a change that older software must not ignore needs a higher
+ * {@code formatVersion}.
  */
 public final class SmallFile {
-    /** Of a file that says no {@code formatVersion} too. */
+    /** The current format version, also assumed for files without {@code formatVersion}. */
     public static final int FORMAT = 1;
 
     private static final int MAX_BYTES = 16 << 20;
@@ -44,7 +46,11 @@ public final class SmallFile {
         disk.syncDirectory("");
     }
 
-    /** Empty when absent. @throws StoreException when damaged, or written by newer software */
+    /**
+     * Returns the file's contents, or empty if it does not exist.
+     *
+     * @throws StoreException if the file is damaged or its format version is too new
+     */
     public static <T> Optional<T> read(Disk disk, String name, Class<T> type) throws IOException, StoreException {
         if (!disk.exists(name)) {
             return Optional.empty();
@@ -61,7 +67,7 @@ public final class SmallFile {
         byte[] crc = new byte[CRC_LINE];
         bytes.get(0, json).get(json.length, crc);
         if (!Arrays.equals(crc, crcLine(json))) {
-            throw damaged(name, "its checksum does not fit");
+            throw damaged(name, "checksum mismatch");
         }
         JsonNode tree = JSON.readTree(json);
         int format = tree.path("formatVersion").asInt(FORMAT);

@@ -1,20 +1,20 @@
 package io.kvcluster.node.storage.log;
 
-/** Why a data directory cannot be served. The message tells an operator of the cluster what to do. */
+/** Thrown when a data directory cannot be used. The message is written for the cluster's administrator. */
 public final class StoreException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** What the caller shall do with it. */
+    /** The cause, which determines how the caller reacts. */
     public enum Kind {
-        /** Another process holds the directory. */
+        /** Another process holds the directory's lock. */
         LOCKED,
-        /** A newer version of the software wrote it. */
+        /** A newer release wrote the data. */
         NEWER_FORMAT,
-        /** A small file that cannot be rebuilt is missing or wrong, or settings do not fit the data. */
+        /** A file that cannot be rebuilt is missing or corrupt, or the configuration does not match the data. */
         DAMAGED,
-        /** The disk failed three times within an hour; an operator must replace the store. */
+        /** The disk failed three times within an hour. The store must be replaced. */
         FAILED,
-        /** The disk answered with an error, or is full. */
+        /** The disk returned an error or is full. */
         IO
     }
 

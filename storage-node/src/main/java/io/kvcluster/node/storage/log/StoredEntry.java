@@ -3,10 +3,10 @@ package io.kvcluster.node.storage.log;
 import java.nio.ByteBuffer;
 
 /**
- * An entry as it lies in the log, whether it was written once or again by compaction.
+ * An entry read from the log. A relocated entry appears with its original type and payload.
  *
- * @param lsn under which it was first written
- * @param from has the payload at {@code payloadAt}; of an entry that a scan shows, good only during that call
+ * @param lsn the LSN under which the entry was first written
+ * @param from holds the payload at {@code payloadAt}; during a scan, valid only within the visitor call
  */
 public record StoredEntry(
         EntryType type,

@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Copies the valid entries of an unsynced tail into a new segment and makes them durable before anything is answered: what the
- * page cache showed a moment ago is lost by the next power cut. The new segment gets its name only when it is durable, and its
- * header ends the old one before the tail: one step that happened or did not. The copies take the next LSNs without gaps; an
- * entry that was acknowledged has none missing before it, so its LSN stays what it was.
+ * Copies the valid entries of an unsynced tail to a new segment and syncs them before the store serves requests. They
+ * may exist only in the page cache, where a power loss would destroy them.
+ *
+ * <p>The new segment gets its final name only once it is durable, and its header ends the old segment before the tail,
+ * so the switch is atomic. The copies get consecutive LSNs. An acknowledged entry has no hole before it and so keeps
+ * its LSN.
  */
 final class TailRecovery implements SegmentScan.Visitor {
     private static final int CHUNK = 1 << 20;
@@ -21,7 +23,7 @@ final class TailRecovery implements SegmentScan.Visitor {
     private final long hlcFloor;
     private final GroupBuffer group;
     private long lastLsn;
-    /** Of the old segment, as long as none is missing. */
+    /** The next LSN expected in the old segment if there is no hole. */
     private long nextFound;
 
     private boolean hasHole;
@@ -39,13 +41,13 @@ final class TailRecovery implements SegmentScan.Visitor {
         group.begin(position);
     }
 
-    /** Where and under what the new segment goes on. */
+    /** The new active segment, with its write offset and last LSN. */
     record Result(SegmentFile segment, int position, long lastLsn) {}
 
     /**
      * @param from the old segment
-     * @param found what is in it
-     * @param header of the new segment but for its durable LSN
+     * @param found the result of scanning it
+     * @param header the new segment's header, whose durable LSN is set here
      */
     static Result copy(
             Disk disk,
@@ -63,14 +65,14 @@ final class TailRecovery implements SegmentScan.Visitor {
         copy.flush();
         Invariant.check(
                 copy.lastLsn - copy.durableLsn + copy.givenUp == found.tailFound(),
-                "the tail is what it was a moment ago");
+                "the log tail must not change during recovery");
         target.write(header.withDurableLsn(copy.lastLsn).encode(), 0);
         target.force();
         SegmentFile.publish(disk, temporary, header.number());
         return new Result(new SegmentFile(header.number(), header.firstLsn(), target), copy.position, copy.lastLsn);
     }
 
-    /** The tail, and group heads: one per chunk, one per record that is larger than a chunk. */
+    /** Returns the size of the tail plus batch headers: one per chunk, and one per entry larger than a chunk. */
     private static int bytesNeeded(ActiveSegmentRecovery found) {
         int tail = found.end() - found.durableEnd();
         return SegmentHeader.BYTES + tail + GroupBuffer.HEAD_BYTES * (2 + 2 * (tail / CHUNK));
@@ -97,7 +99,7 @@ final class TailRecovery implements SegmentScan.Visitor {
 
     @Override
     public void invalid(int from, int to) {
-        // Cut: the old segment ends before the tail.
+        // Invalid bytes are discarded, because the old segment ends before the tail.
     }
 
     private void flush() throws IOException {

@@ -1,14 +1,24 @@
 /**
- * An append-only log in segments, and everything that keeps it in order: groups with one fsync each, recovery after any end, index
- * files of sealed segments, compaction. It does not know what its entries are about. A part of the store that keeps
- * something in it
+ * A segmented append-only log with group commit, crash recovery, segment index files and compaction. The log does not
+ * interpret the payloads of its entries.
+ *
+ * <p>An append takes this path:
  * <ol>
- *   <li>names its kinds of entries ({@link io.kvcluster.node.storage.log.EntryType}): how they are indexed, whether clients may be told
- *       to repeat them;
- *   <li>appends them ({@link io.kvcluster.node.storage.log.LogEntry}) and reads them back, by their place or all of a segment;
- *   <li>tells compaction what is live and what has to stay ({@link io.kvcluster.node.storage.log.LogUser}).
+ * <li>{@link io.kvcluster.node.storage.log.Log#append} queues the entry from any thread.
+ * <li>{@link io.kvcluster.node.storage.log.LogWriter} runs on the log loop. It handles segment rotation and a full
+ * disk.
+ * <li>{@link io.kvcluster.node.storage.log.GroupWriter} assigns log sequence numbers (LSNs) to the queued entries and
+ * writes them as one <em>commit batch</em>, with one fsync.
+ * <li>The entry's callback runs on the event loop that the entry names as its owner.
  * </ol>
- * One thread, the log's loop, writes and owns all state; files are read and made by workers. docs/formats.md has what is on disk.
+ *
+ * <p>A component that stores data in the log is a <em>log user</em>. It defines its {@link
+ * io.kvcluster.node.storage.log.EntryType}s, appends {@link io.kvcluster.node.storage.log.LogEntry} objects and reads
+ * them by location or by segment. It also implements {@link io.kvcluster.node.storage.log.LogUser}, so that compaction
+ * can <em>relocate</em> its live entries: append them again before their segment is deleted.
+ *
+ * <p>One thread, the log loop, writes the log and owns its state. Workers read and create files. The on-disk format is
+ * described in docs/development/formats.md.
  */
 @NullMarked
 package io.kvcluster.node.storage.log;

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What the log holds of all groups after a start, in whatever order it is read: compaction has moved some of it. What a later write made
- * void is left out on the way, so that little is kept of a long log.
+ * Collects the Raft entries and states found at startup. They may arrive in any order, because compaction relocates
+ * them. Obsolete entries are pruned during the scan, so that a long log needs little memory.
  */
 final class FoundInLog implements EntryVisitor {
     private static final int PRUNE_AT = 1_024;
@@ -49,12 +49,12 @@ final class FoundInLog implements EntryVisitor {
                 && first(entry) <= partition.newestStart;
     }
 
-    /** Those that have anything here. */
+    /** Returns the partitions that have Raft data. */
     Set<Integer> partitions() {
         return partitions.keySet();
     }
 
-    /** Enters it in the order in which it was written. */
+    /** Replays the partition's writes into its index, in their original order. */
     void enter(int partition, PartitionBook book) {
         OfPartition of = partitions.get(partition);
         if (of == null) {

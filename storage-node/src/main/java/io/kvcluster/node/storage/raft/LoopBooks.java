@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The books of one core loop's partitions, and the way back from the disk. On that loop, but for what is said. */
+/** The Raft log indexes of one core loop's partitions, and the reads from those logs. Confined to that loop. */
 final class LoopBooks {
 
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -31,7 +31,7 @@ final class LoopBooks {
     private boolean recovered;
     private boolean callingLog;
 
-    /** @param loops how many there are */
+    /** @param loops total number of core loops */
     LoopBooks(int number, int loops, Loop loop, Log log, Worker readers) {
         this.number = number;
         this.loops = loops;
@@ -57,7 +57,10 @@ final class LoopBooks {
         return book;
     }
 
-    /** After the tasks that wait now, so that what one turn of the loop appends is one group with one fsync (ADR 20). */
+    /**
+     * Wakes the log writer after the tasks that are already queued on this loop, so that all appends of one event-loop
+     * iteration share a commit batch and its fsync (ADR 20).
+     */
     void callLog() {
         if (!callingLog) {
             callingLog = true;
@@ -68,12 +71,12 @@ final class LoopBooks {
         }
     }
 
-    /** Empty while the log is read after a start. */
+    /** Returns live bytes by segment, or empty during recovery. */
     Optional<Map<Integer, Long>> liveBytes() {
         return recovered ? Optional.of(Map.copyOf(liveBytes)) : Optional.empty();
     }
 
-    // --- after a start
+    // --- recovery and reads ---
 
     void recovered(FoundInLog found) {
         for (int partition : found.partitions()) {

@@ -7,33 +7,43 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where the state and the entries of one partition's group lie. What comes later in the log decides what of the earlier still counts. */
+/**
+ * The log locations of the state and entries of one partition's Raft group. Each write determines which of the earlier
+ * entries remain valid.
+ */
 final class PartitionBook {
-    /** @param lsn under which it was first written */
+    /** @param lsn the LSN under which the entry was first written */
     record Kept(long lsn, Location at) {}
 
     private final Map<Integer, Long> liveBytes;
-    /** From index {@link #first} on. Null while the log is read after a start, where compaction has removed what a later entry makes void. */
+    /**
+     * The entries from Raft index {@link #first} on. During recovery, an element is null if compaction removed an entry
+     * that a later write invalidates.
+     */
     private final List<@Nullable Kept> entries = new ArrayList<>();
 
     private long first = 1;
     private @Nullable Kept state;
 
-    /** @param liveBytes by segment, of all partitions of the loop */
+    /** @param liveBytes live bytes by segment, shared by all partitions of the core loop */
     PartitionBook(Map<Integer, Long> liveBytes) {
         this.liveBytes = liveBytes;
     }
 
-    @Nullable Kept state() {
+    @Nullable
+    Kept state() {
         return state;
     }
 
-    /** Index of the first entry. */
+    /** Returns the Raft index of the first entry. */
     long first() {
         return first;
     }
 
-    /** Of up to {@code count} entries from an index on; null for one that is missing. Empty if the log does not hold that index. */
+    /**
+     * Returns the locations of up to {@code count} entries starting at Raft index {@code from}, with null for a missing
+     * entry. The list is empty if the log does not hold that index.
+     */
     List<@Nullable Location> places(long from, int count) {
         long offset = from - first;
         if (offset < 0 || offset >= entries.size()) {
@@ -66,7 +76,7 @@ final class PartitionBook {
         live(written, 1);
     }
 
-    /** Entries after {@code start}, and up to {@code last}. */
+    /** Retains only the entries after the compacted index, up to and including the last index. */
     private void keep(long start, long last) {
         remove(Math.max(0, last + 1 - first), entries.size());
         long before = Math.min(start + 1 - first, entries.size());
@@ -81,7 +91,7 @@ final class PartitionBook {
             List<@Nullable Kept> some = entries.subList((int) from, (int) to);
             int segment = 0;
             long bytes = 0;
-            for (Kept kept : some) { // most lie in one segment
+            for (Kept kept : some) { // Most entries share a segment, so update its counter once per run.
                 if (kept != null && kept.at().segment() != segment) {
                     live(segment, -bytes);
                     segment = kept.at().segment();
@@ -102,13 +112,17 @@ final class PartitionBook {
         return position < 0 || position >= entries.size() ? null : entries.get((int) position);
     }
 
-    /** Whether the log needs what lies there. @param index of an entry; null for a state */
+    /**
+     * Returns true if the entry or state at this location is live.
+     *
+     * @param index the entry's Raft index, or null for the state
+     */
     boolean needs(@Nullable Long index, Location at) {
         Kept kept = kept(index);
         return kept != null && kept.at().equals(at);
     }
 
-    /** Compaction wrote it again. Nothing happens when it is not needed any more. */
+    /** Updates the location of a relocated entry or state, if it is still live. */
     void moved(@Nullable Long index, Location from, Location to) {
         Kept kept = kept(index);
         if (kept != null && kept.at().equals(from)) {

@@ -5,13 +5,16 @@ import io.kvcluster.node.storage.log.IndexedEntry;
 import io.kvcluster.node.storage.log.StoredEntry;
 
 /**
- * What Raft groups write into the log. Both begin with two numbers, which the index file of a segment keeps, and go on with the group's own
- * bytes. No other type is refused when the disk is full: a group that has promised something waits.
+ * The log entry types for Raft groups. Each payload starts with two u64 numbers, which the segment index file also
+ * stores, followed by opaque bytes. These entries wait on a full disk instead of being rejected, because a Raft replica
+ * cannot withdraw a write.
  */
 enum RaftEntryType implements EntryType {
-    /** Its index, and the index up to which entries are not needed any more. */
+    /** A Raft entry. Numbers: its Raft index, and the index up to which the Raft log is compacted. */
     ENTRY(8),
-    /** The index up to which entries are not needed any more, and that of the last entry there is. */
+    /**
+     * A Raft group's persistent state. Numbers: the index up to which the Raft log is compacted, and the last index.
+     */
     STATE(9);
 
     static final int HEAD = 2 * Long.BYTES;
@@ -55,7 +58,7 @@ enum RaftEntryType implements EntryType {
         return new IndexedEntry(this, entry.partition(), entry.lsn(), entry.at(), NO_KEY, numbers);
     }
 
-    /** The group's own bytes. */
+    /** Returns the opaque bytes after the two numbers. */
     static byte[] bytes(StoredEntry entry) {
         byte[] bytes = new byte[entry.payloadBytes() - HEAD];
         entry.from().get(entry.payloadAt() + HEAD, bytes);

@@ -7,34 +7,42 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs of the partitions' Raft groups, in the log of this store. Each method is called on the partition's loop, where callbacks come
- * back. Writes of one partition become durable in the order in which they were given, and nothing refuses them: on a full disk they wait.
+ * The persistent logs of the partitions' Raft groups, stored in the store's log.
+ *
+ * <p>Call each method on the partition's loop, where its callback also runs. The writes of one partition become durable
+ * in submission order. On a full disk they wait instead of being rejected.
  */
 public interface RaftLog {
     /**
-     * Reports once what the disk holds of the group, as soon as the store has recovered its log. Nothing may be written before.
+     * Loads the Raft group's persistent state and entries once the store has recovered its log. The partition must not
+     * be written before {@code done} runs.
      *
-     * @param summarize runs on a reader thread for one entry at a time, so that a long log is never in memory at once; returns null for
-     *     an entry that it cannot decode
+     * @param summarize runs on a reader thread for one entry at a time, so that a long log is never entirely in memory;
+     *     returns null for an entry that it cannot decode
      */
     <T> void kept(int partition, Function<byte[], @Nullable T> summarize, Consumer<Kept<T>> done);
 
     /** Reads durable entries. The result ends before the first one that is damaged or no longer in the log. */
     void read(int partition, long first, int count, Consumer<List<byte[]>> done);
 
-    /** @param durable runs when all of it is; after a crash the disk has all, nothing, or a beginning of it: the state, then entries */
+    /**
+     * Appends the state, if any, and then the entries. They are synced in a commit batch, even with Periodic
+     * durability. After a crash, the disk holds a prefix of the write.
+     *
+     * @param durable runs when the entire write is durable
+     */
     void write(int partition, Write write, Runnable durable);
 
-    /** The store left the partition: its group had neither state nor entries. */
+    /** Discards the Raft group's state and entries after the store has left the partition. */
     void forget(int partition);
 
     /**
-     * What one step of a group adds.
+     * The output of one Raft step that must be persisted.
      *
-     * @param state replaces the one before; empty: that still holds
-     * @param start entries up to this index are not needed any more
-     * @param last index of the entry that the new ones follow; whatever the log has after it is void
-     * @param entries never changed, nor their positions
+     * @param state the new persistent state, or empty if it is unchanged
+     * @param start entries up to this index are no longer needed
+     * @param last index of the entry that the new entries follow; existing entries after it are truncated
+     * @param entries the new entries; neither their contents nor their buffer positions may change
      */
     record Write(byte[] state, long start, long last, List<ByteBuffer> entries) {
         public Write {
@@ -43,14 +51,14 @@ public interface RaftLog {
     }
 
     /**
-     * What is left after a restart.
+     * A Raft group's data as recovered after a restart.
      *
-     * @param state null when the group never wrote any
-     * @param stateLost the state is damaged
+     * @param state the persistent state, or null if there is none or it is damaged
+     * @param stateLost whether the state is damaged
      * @param first index of the first entry
-     * @param entries up to the first one that is damaged
+     * @param entries the entries before the first damaged one
      * @param last index of the last entry that was written
-     * @param lastEntry that entry; null if it is damaged or there is none
+     * @param lastEntry that entry, or null if it is damaged or the log is empty
      */
     record Kept<T>(
             byte @Nullable [] state,
@@ -63,7 +71,7 @@ public interface RaftLog {
             entries = List.copyOf(entries);
         }
 
-        /** Nothing is damaged. */
+        /** Returns true if neither the state nor any entry is damaged. */
         public boolean whole() {
             return !stateLost && first + entries.size() == last + 1;
         }

@@ -19,14 +19,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** {@link RaftLog} on the store's own log. Each core loop owns the books of its partitions. */
+/**
+ * Implements {@link RaftLog} on the store's log. A write queues one log entry for the state and one per Raft entry.
+ * Their callbacks record the locations in the partition's {@link PartitionBook}, which the partition's core loop owns.
+ */
 public final class RaftLogs implements RaftLog, LogUser {
     private static final ByteBuffer NONE = ByteBuffer.allocate(0);
 
     private final Log log;
     private final LoopBooks[] loops;
 
-    /** @param loops partition p belongs to loop p mod loops.length */
+    /** @param loops the core loops; loop {@code p % loops.length} owns partition {@code p} */
     public RaftLogs(Log log, Loop[] loops, Worker readers) {
         this.log = log;
         this.loops = new LoopBooks[loops.length];
@@ -35,12 +38,15 @@ public final class RaftLogs implements RaftLog, LogUser {
         }
     }
 
-    /** All types of entries that groups have in the log. */
     public static Collection<? extends EntryType> entryTypes() {
         return List.of(RaftEntryType.values());
     }
 
-    /** On the log's loop. @param found as it is now: nothing is written before it is read */
+    /**
+     * Starts the scan for existing Raft data. Call on the log loop.
+     *
+     * @param found a snapshot of the log; Raft groups write nothing until the scan completes
+     */
     public void recover(Log.View found) {
         FoundInLog entries = new FoundInLog();
         log.recover(found, entries, () -> {
@@ -97,7 +103,7 @@ public final class RaftLogs implements RaftLog, LogUser {
 
     private void append(
             LoopBooks books, int partition, RaftEntryType type, long first, long second, ByteBuffer bytes, End end) {
-        // Refused only when the store is closing: then nothing that rests on it is said any more.
+        // Rejected only while the store is closing. The callback then never runs, so no dependent message is sent.
         log.offer(new Entry(type, books.number(), partition, first, second, bytes, end));
         books.callLog();
     }
@@ -125,7 +131,7 @@ public final class RaftLogs implements RaftLog, LogUser {
                 }.then(durable));
     }
 
-    // --- compaction
+    // --- compaction ---
 
     @Override
     public Collection<? extends EntryType> types() {

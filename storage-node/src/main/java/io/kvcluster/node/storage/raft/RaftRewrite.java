@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The part of groups in a segment that leaves the log: what the books still need is appended again. The rest may go, also where it made
- * something void: the latest write of each group is always needed, and says from where to where its log goes.
+ * Compacts the Raft data of one segment by relocating the live entries and states. Dead entries are never retained,
+ * even if they invalidated others: the latest write of each Raft group is always live and records the bounds of its
+ * log.
  */
 final class RaftRewrite implements SegmentRewrite {
     private final Log log;

@@ -23,7 +23,10 @@ final class StoredGroupReader {
         this.partition = partition;
     }
 
-    /** Compaction moved something during the read. The result is invalid, and the locations must be looked up again. */
+    /**
+     * Returns true if compaction moved an entry during the read. The result is then invalid, and the locations must be
+     * looked up again.
+     */
     boolean isOutdated() {
         return outdated;
     }
@@ -51,7 +54,7 @@ final class StoredGroupReader {
                 lastEntry);
     }
 
-    /** Up to the first entry that cannot be read. */
+    /** Reads entries up to the first one that is missing or damaged. */
     <T> List<T> entries(long first, List<@Nullable Location> places, Function<byte[], @Nullable T> decode) {
         List<T> entries = new ArrayList<>(places.size());
         for (Location at : places) {

@@ -139,6 +139,6 @@ class ActiveSegmentRecoveryTest {
     @Test
     void lsnsThatDoNotAscendAreABug() {
         record(10, 0);
-        assertThatThrownBy(() -> record(10, 0)).hasMessageContaining("LSNs ascend");
+        assertThatThrownBy(() -> record(10, 0)).hasMessageContaining("LSNs must ascend");
     }
 }

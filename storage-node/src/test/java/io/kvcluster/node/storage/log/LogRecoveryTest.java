@@ -226,7 +226,7 @@ class LogRecoveryTest {
 
         RecoveredLog log = recover();
 
-        assertThat(log.damages()).containsExactly(new Damage(1, 1, "records that were durable are not valid"));
+        assertThat(log.damages()).containsExactly(new Damage(1, 1, "durable records are corrupt or missing"));
         assertThat(log.sealed()).extracting(Sealed::number).containsExactly(1);
         assertThat(active(log)).containsExactly("2=key-2");
     }
@@ -436,7 +436,7 @@ class LogRecoveryTest {
         disk.flip(SegmentFile.name(1), SegmentHeader.BYTES + GroupBuffer.HEAD_BYTES + 8L, 1);
         assertThat(new SegmentContents(disk, FORMATS).scan(log.sealed().getFirst(), new SegmentSummary(9)))
                 .as("a record that is lost before a gap is found missing")
-                .contains(new Damage(1, 1, "records that were durable are not valid"));
+                .contains(new Damage(1, 1, "durable records are corrupt or missing"));
     }
 
     @Test

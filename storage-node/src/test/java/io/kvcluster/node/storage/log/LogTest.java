@@ -254,6 +254,6 @@ class LogTest {
     @Test
     void aLogWithEntriesThatNobodyCallsLiveIsNotServed() throws Exception {
         open();
-        assertThatThrownBy(() -> log.serve(List.of())).hasMessageContaining("would be lost by compaction");
+        assertThatThrownBy(() -> log.serve(List.of())).hasMessageContaining("compaction would lose its entries");
     }
 }
