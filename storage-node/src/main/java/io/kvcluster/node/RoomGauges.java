@@ -2,8 +2,8 @@ package io.kvcluster.node;
 
 import io.kvcluster.node.admin.RepairService;
 import io.kvcluster.node.consensus.Groups;
-import io.kvcluster.node.peer.ClockReport;
 import io.kvcluster.node.peer.PeerReport;
+import io.kvcluster.node.peer.clock.ClockReport;
 import io.kvcluster.node.rpc.grpc.ClientServer;
 import io.kvcluster.node.rpc.http.HttpServer;
 import io.kvcluster.node.seams.Clock;

@@ -2,8 +2,8 @@ package io.kvcluster.node.admin;
 
 import io.kvcluster.node.membership.Members;
 import io.kvcluster.node.membership.RingKeeper;
-import io.kvcluster.node.peer.ClockReport;
 import io.kvcluster.node.peer.PeerNetwork;
+import io.kvcluster.node.peer.clock.ClockReport;
 import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.seams.Clock;

@@ -1,7 +1,7 @@
 package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Limits;
-import io.kvcluster.node.peer.HlcObserver;
+import io.kvcluster.node.peer.clock.HlcObserver;
 import io.kvcluster.node.replica.NodeTime;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.HlcClock;

@@ -2,6 +2,7 @@ package io.kvcluster.node.peer;
 
 import io.kvcluster.node.peer.Handshake.Verdict;
 import io.kvcluster.node.peer.Peer.LaneState;
+import io.kvcluster.node.peer.clock.ClockWatch;
 import io.kvcluster.proto.peer.Heartbeat;
 import io.kvcluster.proto.peer.Hello;
 import io.kvcluster.proto.peer.Lane;

@@ -1,6 +1,8 @@
 package io.kvcluster.node.peer;
 
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.peer.clock.ClockPeer;
+import io.kvcluster.node.peer.clock.ClockWatch;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.peer.Lane;
 import java.util.ArrayList;
@@ -9,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Another store. The peer loop owns it; the volatile fields may be read on any thread. */
-final class Peer {
+final class Peer implements ClockPeer {
     static final int FRAME_HEAD_BYTES = 32;
 
     final String storeId;
@@ -17,7 +19,8 @@ final class Peer {
     final LaneState bulk;
 
     /** Absent for a stranger: a store that dialled us and that our ring does not name (yet). */
-    @Nullable PeerTarget target;
+    @Nullable
+    PeerTarget target;
 
     /** The name of its pod; of a stranger as it said in its Hello. */
     volatile String name = "";
@@ -35,7 +38,7 @@ final class Peer {
     /** The newest epoch of the store's ring that was answered with a heartbeat at once, so that the store sends that ring. */
     long ringAsked;
 
-    final ClockWatch.Samples clock = new ClockWatch.Samples();
+    private final ClockWatch.Samples clockSamples = new ClockWatch.Samples();
     /** The newest protocol that both speak; 0 before a Hello. */
     volatile int protocol;
     /** The earliest protocol that the peer speaks. */
@@ -87,7 +90,18 @@ final class Peer {
         return all;
     }
 
-    boolean isStranger() {
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public ClockWatch.Samples clockSamples() {
+        return clockSamples;
+    }
+
+    @Override
+    public boolean isStranger() {
         return target == null;
     }
 
@@ -112,13 +126,15 @@ final class Peer {
         final Backoff backoff;
         boolean wanted;
 
-        @Nullable Session dialling;
+        @Nullable
+        Session dialling;
 
         Loop.@Nullable Timer redial;
         volatile @Nullable Session established;
 
         /** Was established until a duplicate took its place. Peer loop only. */
-        @Nullable Session retiring;
+        @Nullable
+        Session retiring;
 
         LaneState(Lane lane, Backoff backoff) {
             this.lane = lane;

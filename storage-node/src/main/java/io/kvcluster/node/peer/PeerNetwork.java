@@ -1,5 +1,6 @@
 package io.kvcluster.node.peer;
 
+import io.kvcluster.node.peer.clock.ClockReport;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.peer.PeerMessage;
 import java.util.List;

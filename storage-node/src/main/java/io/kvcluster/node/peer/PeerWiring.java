@@ -1,5 +1,7 @@
 package io.kvcluster.node.peer;
 
+import io.kvcluster.node.peer.clock.HlcObserver;
+import io.kvcluster.node.peer.clock.MembersClock;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.Transport;

@@ -1,6 +1,8 @@
 package io.kvcluster.node.peer;
 
 import io.grpc.BindableService;
+import io.kvcluster.node.peer.clock.HlcObserver;
+import io.kvcluster.node.peer.clock.MembersClock;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;

@@ -1,5 +1,7 @@
 package io.kvcluster.node.peer;
 
+import io.kvcluster.node.peer.clock.HlcObserver;
+import io.kvcluster.node.peer.clock.MembersClock;
 import io.kvcluster.node.seams.SimClock;
 import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimNetwork;
@@ -18,19 +20,19 @@ import java.util.List;
 import java.util.Map;
 
 /** Peer rooms of a whole cluster on virtual time, as a language for tests. */
-final class PeerCluster {
-    final SimWorld world;
+public final class PeerCluster {
+    public final SimWorld world;
     final SimNetwork<PeerFrame> network;
     final Map<String, Node> nodes = new LinkedHashMap<>();
     PeerConfig config = PeerConfig.defaults();
 
-    PeerCluster(long seed) {
+    public PeerCluster(long seed) {
         world = new SimWorld(seed);
         network = new SimNetwork<>(world);
     }
 
     /** Nodes a, b, c ...: their storeIds are in the order of their names. */
-    PeerCluster start(String... names) {
+    public PeerCluster start(String... names) {
         for (String name : names) {
             startNode(name, name, 1);
         }
@@ -52,7 +54,7 @@ final class PeerCluster {
         nodes.values().forEach(node -> node.room.targets(targets));
     }
 
-    PeerCluster settled() {
+    public PeerCluster settled() {
         world.runUntil(
                 "all are linked",
                 10_000,
@@ -63,11 +65,11 @@ final class PeerCluster {
         return this;
     }
 
-    Node get(String name) {
+    public Node get(String name) {
         return nodes.get(name);
     }
 
-    void kill(String name) {
+    public void kill(String name) {
         Node node = nodes.remove(name);
         network.kill(node.address);
         node.peerLoop.kill();
@@ -92,19 +94,19 @@ final class PeerCluster {
     }
 
     /** One node: answers each read with its key as the record. */
-    final class Node implements LocalStore, RingExchange, HlcObserver, PeerRequestHandler {
+    public final class Node implements LocalStore, RingExchange, HlcObserver, PeerRequestHandler {
         final String name;
         final String storeId;
         final String address;
-        final SimClock clock = new SimClock(world);
+        public final SimClock clock = new SimClock(world);
         final SimLoop peerLoop;
         final List<SimLoop> askers;
         final SimLoop io;
         final SimTransport<PeerFrame> transport;
         final Tap tap;
-        final PeerNetwork room;
+        public final PeerNetwork room;
         /** What its stamps follow, were they not as wrong as its clock here: see {@link #current}. */
-        final MembersClock time = new MembersClock(clock);
+        public final MembersClock time = new MembersClock(clock);
 
         long agreed;
 

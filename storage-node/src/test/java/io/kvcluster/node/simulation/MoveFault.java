@@ -6,7 +6,7 @@ import io.kvcluster.node.consensus.GroupRule;
 import io.kvcluster.node.coordinator.Coordination;
 import io.kvcluster.node.coordinator.OperationEvents;
 import io.kvcluster.node.coordinator.WeakenedCoordination;
-import io.kvcluster.node.peer.MembersClock;
+import io.kvcluster.node.peer.clock.MembersClock;
 import io.kvcluster.node.replica.EpochGate;
 import io.kvcluster.node.replica.OwnershipRule;
 import io.kvcluster.node.seams.Clock;

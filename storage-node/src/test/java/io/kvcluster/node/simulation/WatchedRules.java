@@ -5,7 +5,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.Coordination;
 import io.kvcluster.node.coordinator.OperationEvents;
-import io.kvcluster.node.peer.MembersClock;
+import io.kvcluster.node.peer.clock.MembersClock;
 import io.kvcluster.node.repair.Repair;
 import io.kvcluster.node.repair.RepairEvents;
 import io.kvcluster.node.repair.RepairSetup;

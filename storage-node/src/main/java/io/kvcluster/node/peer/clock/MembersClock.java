@@ -1,4 +1,4 @@
-package io.kvcluster.node.peer;
+package io.kvcluster.node.peer.clock;
 
 import io.kvcluster.node.seams.Clock;
 import java.util.function.LongSupplier;

@@ -1,4 +1,4 @@
-package io.kvcluster.node.peer;
+package io.kvcluster.node.peer.clock;
 
 /**
  * How this node's wall clock stands to those of its peers.

@@ -1,7 +1,8 @@
-package io.kvcluster.node.peer;
+package io.kvcluster.node.peer.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.peer.PeerCluster;
 import org.junit.jupiter.api.Test;
 
 /** Peers' rooms of whole clusters whose clocks are wrong. */

@@ -1,4 +1,4 @@
-package io.kvcluster.node.peer;
+package io.kvcluster.node.peer.clock;
 
 /** The node's hybrid logical clock, as far as frames touch it. Any thread. */
 public interface HlcObserver {

@@ -1,4 +1,4 @@
-package io.kvcluster.node.peer;
+package io.kvcluster.node.peer.clock;
 
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.seams.Clock;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * a node whose own clock is far from it stops coordinating and says so, until it agrees again. Frames tell the HLC: one that a
  * majority has reached is taken, however far ahead of the clocks it is. On the peer loop.
  */
-final class ClockWatch {
+public final class ClockWatch {
     /** A difference that is told in the log, and that the time of stamps may have to the middle; far below what stops anything. */
     static final long WARN_MILLIS = 500;
 
@@ -37,7 +37,7 @@ final class ClockWatch {
     private static final Logger log = LoggerFactory.getLogger(ClockWatch.class);
 
     /** The last times that one peer told, and when. The greatest difference to the own clock counts: a heartbeat that was late shows less. */
-    static final class Samples {
+    public static final class Samples {
         private static final int KEPT = 5;
 
         private record Sample(long aheadOfMonotonicMillis, long heardNanos) {}
@@ -88,7 +88,7 @@ final class ClockWatch {
     private long correction;
     private long undecidedNanos;
 
-    ClockWatch(Clock clock, MembersClock time, HlcObserver hlc) {
+    public ClockWatch(Clock clock, MembersClock time, HlcObserver hlc) {
         this.clock = clock;
         this.time = time;
         this.hlc = hlc;
@@ -96,14 +96,14 @@ final class ClockWatch {
     }
 
     /** Any thread. */
-    ClockReport report() {
+    public ClockReport report() {
         return report;
     }
 
     /** A peer's clock, by its heartbeat. */
-    void heard(Peer peer, long theirMillis) {
+    public void heard(ClockPeer peer, long theirMillis) {
         if (theirMillis > 0) { // 0: an older version that does not tell its clock
-            peer.clock.add(theirMillis, clock.nanos());
+            peer.clockSamples().add(theirMillis, clock.nanos());
         }
     }
 
@@ -111,12 +111,12 @@ final class ClockWatch {
      * False from the first ring with three members or more until the others' clocks are known: a node that comes back with a fast clock must
      * not decide by it, for its HLC would be ahead of all others afterwards. Any thread.
      */
-    boolean isCompared() {
+    public boolean isCompared() {
         return compared;
     }
 
     /** As {@link #isCompared}, but also false before the first ring with peers has been seen. Any thread. */
-    boolean isComparedWithPeers() {
+    public boolean isComparedWithPeers() {
         return hadPeers && compared;
     }
 
@@ -124,34 +124,34 @@ final class ClockWatch {
      * The HLC of a frame. It is at least the wall clock that its sender follows. So it tells alone, before any heartbeat, whether the sender's
      * clock is so far behind that it refuses our frames.
      */
-    void showed(Peer peer, long stamp) {
+    public void showed(ClockPeer peer, long stamp) {
         long nowNanos = clock.nanos();
         long wallMillis = clock.wallMillis();
-        peer.clock.showed(stamp, nowNanos);
+        peer.clockSamples().showed(stamp, nowNanos);
         if (Hlc.millis(stamp) < wallMillis - WARN_MILLIS
-                && peer.clock.offset(wallMillis, nowNanos).isEmpty()) {
-            peer.clock.add(Hlc.millis(stamp), nowNanos);
+                && peer.clockSamples().offset(wallMillis, nowNanos).isEmpty()) {
+            peer.clockSamples().add(Hlc.millis(stamp), nowNanos);
         }
     }
 
-    void look(Collection<Peer> peers) {
+    public void look(Collection<? extends ClockPeer> peers) {
         long nowNanos = clock.nanos();
         long wallMillis = clock.wallMillis();
         List<Long> offsets = new ArrayList<>(List.of(0L));
         List<Long> stamps = new ArrayList<>(List.of(hlc.current()));
         List<Long> first = new ArrayList<>(offsets); // and of peers of which only an HLC is known: they are not behind
         int members = 1;
-        for (Peer peer : peers) {
+        for (ClockPeer peer : peers) {
             if (peer.isStranger()) {
                 continue;
             }
             members++;
-            Optional<Long> offset = peer.clock.offset(wallMillis, nowNanos);
+            Optional<Long> offset = peer.clockSamples().offset(wallMillis, nowNanos);
             offset.ifPresent(millis -> {
                 warn(peer, millis);
                 offsets.add(millis);
             });
-            peer.clock.hlc(nowNanos).ifPresent(stamp -> {
+            peer.clockSamples().hlc(nowNanos).ifPresent(stamp -> {
                 stamps.add(stamp);
                 first.add(offset.orElse(0L));
             });
@@ -215,15 +215,15 @@ final class ClockWatch {
         }
     }
 
-    private static void warn(Peer peer, long millis) {
+    private static void warn(ClockPeer peer, long millis) {
         boolean far = Math.abs(millis) > WARN_MILLIS;
-        if (far && !peer.clock.warned) {
+        if (far && !peer.clockSamples().warned) {
             log.warn(
                     "event=clock-drift peer={} offsetMillis={} : synchronize the clocks, from {} ms on the node that is wrong coordinates nothing",
-                    peer.name,
+                    peer.name(),
                     millis,
                     Limits.MAX_CLOCK_OFFSET_MILLIS);
         }
-        peer.clock.warned = far;
+        peer.clockSamples().warned = far;
     }
 }
