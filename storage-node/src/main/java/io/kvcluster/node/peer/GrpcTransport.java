@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable {
     private static final MethodDescriptor<PeerFrame, PeerFrame> CONNECT =
-            StreamMarshaller.of(PeerServiceGrpc.getConnectMethod(), Envelopes.frames());
+            StreamMarshaller.of(PeerServiceGrpc.getConnectMethod(), new FrameParser());
 
     private static final int MESSAGE_BYTES = Limits.PEER_MESSAGE_BYTES + 64 * 1024;
     private static final int FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;

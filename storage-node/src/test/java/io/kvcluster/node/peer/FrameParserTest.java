@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class EnvelopesTest {
-    private final Parser<PeerFrame> parser = Envelopes.frames();
+class FrameParserTest {
+    private final Parser<PeerFrame> parser = new FrameParser();
 
     /** Neighbours differ in every field, so that what one leaves in the common builder would show in the next. */
     private static PeerFrame frame(int valueBytes) {
