@@ -19,13 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where members are reached: the operator's hints (newer than DNS, no part of the ring), then the addresses of the ring.
- * Hints are kept on disk, so that a cluster that comes up without operator and DNS finds itself. Owned by one loop.
+ * Tracks the members' addresses. The operator's address hints, which are fresher than DNS and not part of the ring,
+ * take precedence over the ring's addresses. Hints are persisted, so that a cluster can restart without the operator
+ * and DNS. Owned by one loop.
  */
 public final class AddressBook {
     private static final Logger log = LoggerFactory.getLogger(AddressBook.class);
     public static final String FILE = "peers.json";
-    /** As many as a ring may have members. */
+    /** Maximum number of address hints, equal to the maximum number of ring members. */
     static final int HINTS = 1_024;
 
     private static final int FILE_BYTES = 512 * 1024;
@@ -39,7 +40,7 @@ public final class AddressBook {
     private @Nullable Ring ring;
     private volatile String ownAddress = "";
 
-    /** @param targets hears, on {@code loop}, the stores to keep links with, whenever they change */
+    /** @param targets called on {@code loop} with the stores to keep links with, whenever they change */
     public AddressBook(String ownStoreId, Disk disk, Loop loop, Consumer<List<PeerTarget>> targets) {
         this.ownStoreId = ownStoreId;
         this.loop = loop;
@@ -47,7 +48,9 @@ public final class AddressBook {
         this.targets = targets;
     }
 
-    /** Reads the kept hints. Before the first ring is heard. A damaged file costs only the hints, and is said. */
+    /**
+     * Loads the persisted address hints. Call before the first ring is adopted. A damaged file is logged and ignored.
+     */
     public void open() {
         try {
             if (file.exists()) {
@@ -58,21 +61,21 @@ public final class AddressBook {
                 });
             }
         } catch (IOException damaged) {
-            log.warn("{} is ignored: {}", FILE, damaged.getMessage());
+            log.warn("Ignoring unreadable address file {}: {}", FILE, damaged.getMessage());
         }
     }
 
-    /** On the loop: the ring in use. */
+    /** Applies a newly adopted ring. Call on the loop. */
     public void adopted(Ring now) {
         ring = now;
-        // Hints for stores that left are of no use. Not earlier: hints come before the ring that names their stores.
+        // Remove the hints of departed stores only here, because hints arrive before the ring that adds their stores.
         if (hints.keySet().removeIf(storeId -> now.member(storeId).isEmpty())) {
             keep();
         }
         tell();
     }
 
-    /** Newer hints, by storeId; what they do not name stays. Any thread. */
+    /** Merges address hints, keyed by store ID. Hints for other stores are kept. Thread-safe. */
     public void hint(Map<String, String> newer) {
         Map<String, String> copy = new TreeMap<>(newer);
         loop.post(() -> {
@@ -89,7 +92,7 @@ public final class AddressBook {
         });
     }
 
-    /** Where the operator said last that this store is reached; empty when it said nothing. Any thread. */
+    /** Returns the operator's latest address hint for this store, or an empty string if there is none. Thread-safe. */
     public String ownAddress() {
         return ownAddress;
     }
@@ -100,7 +103,7 @@ public final class AddressBook {
         } catch (JsonProcessingException bug) {
             throw new IllegalStateException(bug);
         } catch (IOException failed) {
-            log.warn("{} could not be kept: {}", FILE, failed.getMessage());
+            log.warn("Failed to write address file {}: {}", FILE, failed.getMessage());
         }
     }
 

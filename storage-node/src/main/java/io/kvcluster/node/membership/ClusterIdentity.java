@@ -4,14 +4,17 @@ import java.io.IOException;
 
 /** The identity of the data directory. */
 public interface ClusterIdentity {
-    /** 16 lower-case hex digits. Any thread. */
+    /** Returns the store ID, as 16 lower-case hex digits. Thread-safe. */
     String storeId();
 
     int incarnation();
 
-    /** Of the first ring that was accepted; empty before. Any thread. */
+    /** Returns the cluster ID of the first accepted ring, or an empty string before that. Thread-safe. */
     String clusterId();
 
-    /** The first ring was accepted: keeps its cluster id for ever. Durable when it returns. On the keeper's loop, may block. */
+    /**
+     * Permanently records the cluster ID of the first accepted ring. The ID is durable on return. Called on the {@link
+     * RingKeeper}'s loop; may block.
+     */
     void adopt(String clusterId) throws IOException;
 }

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A small text that is replaced as a whole: temporary file, force, rename, force of the directory. Either text survives. */
+/**
+ * A small text file that is replaced atomically: write a temporary file, fsync it, rename it, and fsync the directory.
+ * A crash leaves either the old or the new content.
+ */
 final class DurableFile {
     private final Disk disk;
     private final String name;
@@ -25,7 +28,7 @@ final class DurableFile {
         try (Disk.DiskFile file = disk.open(name)) {
             long length = file.length();
             if (length > maxBytes) {
-                throw new IOException(name + " has " + length + " bytes, more than " + maxBytes);
+                throw new IOException(name + " has " + length + " bytes, which exceeds the limit of " + maxBytes);
             }
             ByteBuffer bytes = ByteBuffer.allocate((int) length);
             file.read(bytes, 0);
@@ -33,7 +36,10 @@ final class DurableFile {
         }
     }
 
-    /** Durable when it returns; when it throws, the old text stands. */
+    /**
+     * Replaces the content, which is durable on return. If this throws, the file is intact, but the new content may not
+     * be durable.
+     */
     void replace(String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String temporary = name + ".tmp";

@@ -5,8 +5,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * What this node tells the other members of itself, when it greets them and with heartbeats. The rooms that know a part publish it here,
- * so that the network is made without them. Any thread.
+ * The state that this node reports to other members in Hellos and heartbeats. Other packages publish their values here,
+ * so that the peer network can be constructed before them. Thread-safe.
  */
 public final class LocalState implements LocalStore {
     private final String name;
@@ -19,10 +19,10 @@ public final class LocalState implements LocalStore {
     private volatile int protocolMin = 1;
 
     /**
-     * @param address the stable host name by which the ring knows this node
-     * @param identity of the data directory
-     * @param durableLsn of its log
-     * @param ready whether clients are served
+     * @param address this node's stable host name, as listed in the ring
+     * @param identity the identity of the data directory
+     * @param durableLsn supplies the durable LSN of the log
+     * @param ready whether the node serves clients
      */
     public LocalState(
             String name,
@@ -40,15 +40,15 @@ public final class LocalState implements LocalStore {
     }
 
     /**
-     * Publishes the newest ring epoch under which this store held nothing of partitions that it had left, or had yet to begin to copy.
+     * Publishes the newest ring epoch at which this store had no data left to drain.
      *
-     * @param epoch 0 while that is not known
+     * @param epoch 0 if unknown
      */
     public void publishGaveUpTo(long epoch) {
         gaveUpTo = epoch;
     }
 
-    /** Peers that speak only an earlier protocol are refused from now on. */
+    /** Sets the minimum protocol version. Peers that support only older versions are rejected from now on. */
     public void requireProtocol(int least) {
         protocolMin = least;
     }

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The members as this node sees them: what the ring says of each, and whether it is alive. Any thread. */
+/** Combines the ring with peer liveness into this node's view of the members. Thread-safe. */
 public final class Members {
     private final LocalStore self;
     private final RingKeeper keeper;
@@ -28,8 +28,8 @@ public final class Members {
     private volatile @Nullable Shares shares;
 
     /**
-     * @param peers the reports of the peer room
-     * @param ownAddress where this node is reached now; empty while that is not known, then the ring's address stands
+     * @param peers supplies the reports of the peer network
+     * @param ownAddress supplies this node's current address; if it is empty, the ring's address is used
      */
     public Members(
             LocalStore self,
@@ -45,7 +45,7 @@ public final class Members {
         this.startedMillis = clock.wallMillis();
     }
 
-    /** In the order of the ring; empty before the first one. */
+    /** Returns the members in ring order, or an empty list before the first ring. */
     public List<NodeView> nodes() {
         Ring ring = keeper.current();
         if (ring == null) {
@@ -56,7 +56,7 @@ public final class Members {
         return views(ring.members(), reports, ring, counted);
     }
 
-    /** Where a partition is and, while it moves, where it is on its way to. */
+    /** Returns a partition's replicas and, during a move, its target replicas. */
     public GetMappingResponse mapping(Ring ring, int partition) {
         Map<String, PeerReport> reports = reports();
         Shares counted = sharesOf(ring);
@@ -73,7 +73,7 @@ public final class Members {
         return mapping.build();
     }
 
-    /** The other stores, for the operator's status stream. */
+    /** Returns the other stores, for the operator's status stream. */
     public List<PeerView> peers() {
         return peers.get().stream()
                 .map(report -> PeerView.newBuilder()
@@ -128,7 +128,7 @@ public final class Members {
                 .build();
     }
 
-    /** Counted once for each ring. */
+    /** Returns the partition counts per member, cached for each ring. */
     private Shares sharesOf(Ring ring) {
         Shares known = shares;
         if (known == null || !known.ring().equals(ring)) {

@@ -1,16 +1,19 @@
 package io.kvcluster.node.membership;
 
-/** Whether the rings that this store has heard of make it a member. */
+/** This store's membership state, according to the rings it has received. */
 public sealed interface Membership {
     /** No ring yet. */
     record Waiting() implements Membership {}
 
-    /** The ring in use names this store. */
+    /** The current ring lists this store. */
     record Member() implements Membership {}
 
-    /** A ring exists that does not name this store, or excludes it: it serves nothing. {@code why} is a sentence for people. */
+    /** A ring omits or excludes this store, which therefore serves no requests. The reason is human-readable. */
     record NotNamed(String why) implements Membership {}
 
-    /** Two rings of one epoch have been seen: it serves by the one in use, and people must find out why. */
+    /**
+     * Two different rings with the same epoch have been seen. The store keeps serving with its current ring, and an
+     * administrator must investigate.
+     */
     record Forked(String why) implements Membership {}
 }

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ring file that Kubernetes mounts, looked at every few seconds: the fallback when neither operator nor peers are heard.
- * It lags by a minute, so an older ring in it is normal.
+ * Polls the ring file that Kubernetes mounts into the pod, as a fallback for when neither the operator nor any peer is
+ * reachable. The file lags by about a minute, so an older ring in it is normal.
  */
 public final class MountedRing {
     private static final Logger log = LoggerFactory.getLogger(MountedRing.class);
@@ -24,13 +24,17 @@ public final class MountedRing {
     private String lastRead = "";
     private String lastProblem = "";
 
-    /** Where the text comes from. */
+    /** Supplies the file's content. */
     public interface Source {
-        /** Empty while the file is absent. May block. @throws IOException when it is there and cannot be read, or is too large */
+        /**
+         * Returns the content, or empty if the file does not exist. May block.
+         *
+         * @throws IOException if the file cannot be read or is too large
+         */
         Optional<String> read() throws IOException;
     }
 
-    /** @param loop the keeper's, which may block */
+    /** @param loop the {@link RingKeeper}'s loop, which may block */
     public MountedRing(Source source, RingKeeper keeper, Loop loop, Duration every) {
         this.source = source;
         this.keeper = keeper;
@@ -50,7 +54,7 @@ public final class MountedRing {
         }
     }
 
-    /** Reads it at once, and again and again. */
+    /** Starts polling, with the first read immediately. */
     public void start() {
         loop.post(this::poll);
     }
@@ -60,7 +64,7 @@ public final class MountedRing {
         try {
             source.read().filter(text -> !text.equals(lastRead)).ifPresent(this::offer);
         } catch (IOException failed) {
-            problem("cannot be read: " + failed.getMessage());
+            problem("failed to read it: " + failed.getMessage());
         }
     }
 
@@ -72,7 +76,7 @@ public final class MountedRing {
             }
             case RingCheck.Valid(Ring ring) ->
                 keeper.offer(ring.table(), "the mounted file", decision -> {
-                    // Not ready yet, or the disk was full: the same text is offered again.
+                    // If the store was not ready or its disk was full, offer the same content again.
                     boolean again = decision instanceof RingDecision.Refused(RingDecision.Cause cause, String why)
                             && cause == RingDecision.Cause.NOT_READY;
                     lastRead = again ? "" : text;
@@ -83,7 +87,7 @@ public final class MountedRing {
     private void problem(String what) {
         if (!what.equals(lastProblem)) {
             lastProblem = what;
-            log.warn("The mounted ring file {}", what);
+            log.warn("Ignoring the mounted ring file: {}", what);
         }
     }
 }

@@ -2,27 +2,27 @@ package io.kvcluster.node.membership;
 
 import io.kvcluster.ring.Ring;
 
-/** What became of a ring that was offered. */
+/** The result of offering a ring. */
 public sealed interface RingDecision {
-    /** Durable and in use. */
+    /** The ring is durable and is now the current ring. */
     record Adopted(Ring ring) implements RingDecision {}
 
-    /** It is the ring in use. */
+    /** The ring is already the current ring. */
     record Known(Ring ring) implements RingDecision {}
 
     record Refused(Cause cause, String why) implements RingDecision {}
 
     enum Cause {
-        /** The ring in use is newer. */
+        /** The current ring is newer. */
         OLDER,
-        /** Same epoch, another hash; or it does not follow from the ring in use. */
+        /** The ring has the current epoch but a different hash, or does not descend from the current ring. */
         FORK,
         OTHER_CLUSTER,
-        /** It breaks a rule of rings. */
+        /** The ring fails validation. */
         INVALID,
-        /** It does not name this store, and no ring in use ever did. */
+        /** The ring does not list this store, and the store has never adopted a ring. */
         NOT_NAMED,
-        /** The store is not open yet, or the ring could not be made durable. */
+        /** The store is not open yet, or the ring could not be persisted. */
         NOT_READY
     }
 }

@@ -24,9 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the ring of this node. Rings are offered from several sides; one loop judges them (ADR 2), makes the accepted one
- * durable, only then publishes it, and tells the listeners in the order of epochs. The loop may block on the disk: it is not
- * one that serves data.
+ * Owns this node's ring. One loop validates the rings from all sources (ADR 2), persists an accepted ring before
+ * publishing it, and notifies listeners in epoch order. That loop may block on disk I/O and must not be a core loop.
  */
 public final class RingKeeper implements RingExchange {
     private static final Logger log = LoggerFactory.getLogger(RingKeeper.class);
@@ -42,17 +41,17 @@ public final class RingKeeper implements RingExchange {
 
     private volatile @Nullable String exclusion;
 
-    /** Keeper's loop: until then offers are NOT_READY. */
+    /** Until this is set, offered rings are rejected as NOT_READY. Accessed only on the loop. */
     private boolean open;
 
-    /** Forks that were counted: one count for each hash, not for each heartbeat. Keeper's loop only. */
+    /** Hash of the last counted fork, so that repeated heartbeats count it only once. Accessed only on the loop. */
     private String countedFork = "";
 
     private record Listener(Loop loop, Consumer<Ring> adopted) {}
 
     private final List<Consumer<Membership>> membershipListeners = new ArrayList<>();
 
-    /** @param loop the owner; may block on the disk */
+    /** @param loop the owning loop; may block on disk I/O */
     public RingKeeper(ClusterIdentity identity, Disk disk, Loop loop) {
         this.identity = identity;
         this.loop = loop;
@@ -60,17 +59,17 @@ public final class RingKeeper implements RingExchange {
     }
 
     /**
-     * Reads the last accepted ring. Once, before peers are joined, on the thread that starts the node.
+     * Loads the last accepted ring. Call once, on the startup thread, before connecting to peers.
      *
-     * @throws IOException naming the file when it cannot be read or is damaged: going on without it could accept an older ring
+     * @throws IOException if the file is unreadable or damaged; starting without it could accept an older ring
      */
     public void open() throws IOException {
         open(Optional.empty());
     }
 
     /**
-     * As {@link #open()}, but the mounted ring replaces the stored one before anything is served. A store that a forced recovery
-     * excluded while it was down therefore never serves under its old ring.
+     * Like {@link #open()}, but a newer mounted ring replaces the stored one before any request is served. A store that
+     * a forced recovery excluded while it was down therefore never serves under its old ring.
      */
     public void open(Optional<Ring> mounted) throws IOException {
         Optional<Ring> kept = file.exists() ? Optional.of(parse(file.read())) : Optional.empty();
@@ -92,41 +91,49 @@ public final class RingKeeper implements RingExchange {
             case RingCheck.Invalid invalid -> throw new IOException(FILE + " is damaged: " + invalid.message());
             case RingCheck.Valid(Ring ring) -> {
                 if (!ring.clusterId().equals(identity.clusterId())) {
-                    throw new IOException(FILE + " is of cluster id " + ring.clusterId() + ", the data directory of \""
-                            + identity.clusterId() + "\"");
+                    throw new IOException(FILE + " belongs to cluster id " + ring.clusterId()
+                            + ", but the data directory belongs to \"" + identity.clusterId() + "\"");
                 }
                 yield ring;
             }
         };
     }
 
-    /** The ring in use, durable on this node; null before the first. Any thread. */
+    /** Returns the current ring, which is durable on this node, or null before the first. Thread-safe. */
     public @Nullable Ring current() {
         return current;
     }
 
-    /** Why a forced recovery bars this store from serving, with the remedy; null if it does not. Never reset. Any thread. */
+    /**
+     * Returns the reason and remedy if a forced recovery excluded this store, otherwise null. Never reset. Thread-safe.
+     */
     public @Nullable String exclusion() {
         return exclusion;
     }
 
-    /** As {@link #current}, but null for an excluded store, so that background work neither moves nor deletes its data. Any thread. */
+    /**
+     * Like {@link #current()}, but null for an excluded store, so that background work neither moves nor deletes its
+     * data. Thread-safe.
+     */
     public @Nullable Ring currentUnlessExcluded() {
-        Ring ring = current; // read first: the exclusion is set before its ring is published
+        Ring ring = current; // Read the ring first: the exclusion is set before its ring is published.
         return exclusion == null ? ring : null;
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     public Membership membership() {
         return membership;
     }
 
-    /** Rings seen that contradict the one in use. Any thread. */
+    /** Returns the number of rings seen that conflict with the current ring. Thread-safe. */
     public long forks() {
         return forks.sum();
     }
 
-    /** From now on {@code adopted} hears each ring as it comes into use, in order, on its loop; first of all the one in use. */
+    /**
+     * Registers a listener that is called on the given loop with the current ring, if any, and then with each adopted
+     * ring in order.
+     */
     public void listen(Loop on, Consumer<Ring> adopted) {
         loop.post(() -> {
             Listener listener = new Listener(on, adopted);
@@ -138,7 +145,10 @@ public final class RingKeeper implements RingExchange {
         });
     }
 
-    /** From now on {@code changed} hears each new membership on its loop: a store that no ring names is to be retired by its owner. */
+    /**
+     * Registers a listener that is called on the given loop with the current membership state and with each change. The
+     * listener is responsible for retiring a store that is not in the ring.
+     */
     public void listenMembership(Loop on, Consumer<Membership> changed) {
         loop.post(() -> {
             membershipListeners.add(now -> on.post(() -> changed.accept(now)));
@@ -155,10 +165,10 @@ public final class RingKeeper implements RingExchange {
     }
 
     /**
-     * Judges a ring and uses it if it is to be used.
+     * Validates a ring and adopts it if it is acceptable.
      *
-     * @param source for the log: where it came from
-     * @param decided hears the decision on the keeper's loop; after {@link Adopted} the ring is durable
+     * @param source the ring's origin, for log messages
+     * @param decided receives the decision on this object's loop; with {@link Adopted}, the ring is already durable
      */
     public void offer(RingTable table, String source, Consumer<RingDecision> decided) {
         loop.post(() -> decided.accept(decide(table, source)));
@@ -173,7 +183,7 @@ public final class RingKeeper implements RingExchange {
             case RingCheck.Valid(Ring candidate) -> judge(candidate, source);
         };
         if (decision instanceof Refused(Cause cause, String why) && cause != Cause.OLDER) {
-            log.warn("Refused ring of epoch {} from {}: {}: {}", table.getEpoch(), source, cause, why);
+            log.warn("Rejected ring of epoch {} from {}: {}: {}", table.getEpoch(), source, cause, why);
         }
         return decision;
     }
@@ -183,7 +193,7 @@ public final class RingKeeper implements RingExchange {
             case EpochRule.Accept() -> judgeOwnEntry(candidate, current != null, source);
             case EpochRule.Same() -> new Known(candidate);
             case EpochRule.Older(long epoch) ->
-                new Refused(Cause.OLDER, "epoch " + candidate.epoch() + " is older than " + epoch + " in use");
+                new Refused(Cause.OLDER, "epoch " + candidate.epoch() + " is older than the current epoch " + epoch);
             case EpochRule.Fork(String why) -> {
                 fork(candidate.hash(), why);
                 yield new Refused(Cause.FORK, why);
@@ -194,21 +204,20 @@ public final class RingKeeper implements RingExchange {
     }
 
     private RingDecision judgeOwnEntry(Ring candidate, boolean wasMember, String source) {
-        // Before the ring is written: a full disk must not keep an excluded store in service.
+        // Check before writing the ring: a full disk must not keep an excluded store in service.
         if (noteExclusion(candidate)) {
             return keep(candidate, source);
         }
         Optional<Member> own = candidate.member(identity.storeId());
-        // a store that was a member goes on with the cluster's rings: they name the stores to which it gives what it
-        // still holds
+        // A former member keeps adopting rings, because they list the stores to which it must drain its data.
         if (own.isEmpty() && !wasMember) {
-            String why = "the ring of epoch " + candidate.epoch() + " does not name store " + identity.storeId();
+            String why = "the ring of epoch " + candidate.epoch() + " does not list store " + identity.storeId();
             enter(new Membership.NotNamed(why));
             return new Refused(Cause.NOT_NAMED, why);
         }
         if (own.isPresent() && own.get().getIncarnation() > identity.incarnation()) {
-            String why = "the ring knows store " + identity.storeId() + " with incarnation "
-                    + own.get().getIncarnation() + ", it is now " + identity.incarnation()
+            String why = "the ring lists store " + identity.storeId() + " with incarnation "
+                    + own.get().getIncarnation() + ", but the data directory has incarnation " + identity.incarnation()
                     + ": a restored volume must become a new store";
             enter(new Membership.NotNamed(why));
             return new Refused(Cause.INVALID, why);
@@ -223,7 +232,7 @@ public final class RingKeeper implements RingExchange {
             }
             file.replace(RingJson.write(candidate.table()));
         } catch (IOException failed) {
-            return new Refused(Cause.NOT_READY, FILE + " could not be made durable: " + failed.getMessage());
+            return new Refused(Cause.NOT_READY, FILE + " could not be persisted: " + failed.getMessage());
         }
         log.info("Using ring of epoch {} ({}) from {}", candidate.epoch(), candidate.hash(), source);
         publish(candidate);
@@ -249,7 +258,7 @@ public final class RingKeeper implements RingExchange {
             enter(
                     ring.member(identity.storeId()).isPresent()
                             ? new Membership.Member()
-                            : new Membership.NotNamed("the ring of epoch " + ring.epoch() + " no longer names store "
+                            : new Membership.NotNamed("the ring of epoch " + ring.epoch() + " no longer lists store "
                                     + identity.storeId()));
         }
         for (Listener listener : listeners) {
@@ -269,7 +278,7 @@ public final class RingKeeper implements RingExchange {
         log.error("RING FORK: {}", why);
     }
 
-    // --- what the peer room asks and tells
+    // --- callbacks from the peer network
 
     @Override
     public @Nullable RingTable table() {
@@ -295,8 +304,8 @@ public final class RingKeeper implements RingExchange {
             if (now != null && now.epoch() == epoch && !now.hash().equals(hash)) {
                 fork(
                         hash,
-                        "store " + storeId + " has another ring of epoch " + epoch + ": " + hash + ", here "
-                                + now.hash());
+                        "store " + storeId + " has a different ring for epoch " + epoch + ": its hash is " + hash
+                                + ", the local hash is " + now.hash());
             }
         });
     }

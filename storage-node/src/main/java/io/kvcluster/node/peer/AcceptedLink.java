@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
 
-/** The server's end of a stream. */
+/** The server side of a peer stream. */
 final class AcceptedLink extends GrpcLink {
     private final ServerCall<PeerFrame, PeerFrame> call;
     private final String remoteAddress;
@@ -39,12 +39,12 @@ final class AcceptedLink extends GrpcLink {
 
             @Override
             public void onHalfClose() {
-                close("the other side ended it");
+                close("closed by the peer");
             }
 
             @Override
             public void onCancel() {
-                ended("the other side cancelled it, or the connection broke");
+                ended("cancelled by the peer, or the connection was lost");
             }
 
             @Override
@@ -73,7 +73,10 @@ final class AcceptedLink extends GrpcLink {
         }
     }
 
-    /** Later, because the listener may close its link while it is being called; and behind what it still has to send. */
+    /**
+     * Closes asynchronously, because the listener may call this from a callback, and so that queued frames are sent
+     * first.
+     */
     @Override
     public void close(String why) {
         afterTurn(() -> {

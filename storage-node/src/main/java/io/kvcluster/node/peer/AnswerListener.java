@@ -3,14 +3,14 @@ package io.kvcluster.node.peer;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerStatus;
 
-/** The sender of a request. Exactly one of its methods is called, on the loop that asked. */
+/** Receives the outcome of a request. Exactly one method is called, on the loop that sent the request. */
 public interface AnswerListener {
-    /** @param answer what was asked for, not a refusal */
+    /** Called with a successful response, never with a rejection. */
     void answered(PeerMessage answer);
 
     void failed(PeerFailure why);
 
-    /** Calls one of the two. @param message answers or refuses the request */
+    /** Dispatches a response or rejection to {@link #answered} or {@link #failed}. */
     default void heard(PeerMessage message) {
         PeerStatus status = Refusals.status(message);
         if (status == PeerStatus.OK) {

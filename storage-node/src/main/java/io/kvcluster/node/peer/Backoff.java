@@ -2,7 +2,10 @@ package io.kvcluster.node.peer;
 
 import java.util.random.RandomGenerator;
 
-/** How long to wait before the next try: doubles from {@code min} to {@code max}, the upper half of each wait by chance. */
+/**
+ * Exponential backoff with jitter. The limit doubles from the minimum to the maximum; each delay is random between half
+ * the limit and the limit.
+ */
 final class Backoff {
     private final long minNanos;
     private final long maxNanos;

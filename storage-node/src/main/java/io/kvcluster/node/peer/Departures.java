@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The orderly end of a node's links: it says that it leaves; the others send it nothing more, and end their links once they have all answers.
- * So no request is lost on a link that one of two sides wanted to end. Peer loop only.
+ * Drains links during graceful shutdown. The stopping node announces its shutdown in a heartbeat. Its peers stop
+ * sending requests, and close their links when all responses have arrived, so that no request is lost. Peer loop only.
  */
 final class Departures {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -25,7 +25,11 @@ final class Departures {
         this.tables = tables;
     }
 
-    /** @param alone runs when no link is left, or this takes too long: an earlier release does not know what is asked of it */
+    /**
+     * Announces this node's shutdown to all linked peers.
+     *
+     * @param alone runs when all links are closed, or after one second, because older releases ignore the announcement
+     */
     void leave(Runnable alone) {
         whenAlone = alone;
         PeerMessage.Builder message = FailureDetector.heartbeat(wiring).toBuilder();
@@ -41,7 +45,7 @@ final class Departures {
         linkEnded();
     }
 
-    /** Some link is gone. */
+    /** Called whenever a link has closed. */
     void linkEnded() {
         if (peers.all().stream().noneMatch(Peer::hasLink)) {
             end();
@@ -56,7 +60,7 @@ final class Departures {
         }
     }
 
-    /** The other side leaves; its links retire. */
+    /** Closes the retiring links of a peer that is shutting down, as soon as no request is pending on them. */
     void retired(Peer peer) {
         for (LaneState lane : List.of(peer.foreground, peer.bulk)) {
             Session session = lane.retiring;
@@ -66,7 +70,7 @@ final class Departures {
                     table.loop()
                             .post(() -> table.whenAnswered(session, () -> {
                                 if (asking.decrementAndGet() == 0) {
-                                    session.close("the other side leaves");
+                                    session.close("peer is shutting down");
                                 }
                             }));
                 }

@@ -9,7 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
 
-/** The client's end of a stream, and its connection, which carries this stream alone. */
+/** The client side of a peer stream. Owns its connection, which carries only this stream. */
 final class DialledLink extends GrpcLink {
     private final ManagedChannel channel;
     private final ClientCall<PeerFrame, PeerFrame> call;

@@ -5,12 +5,12 @@ import io.kvcluster.proto.peer.Hello;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two links of one lane between two nodes, as when both dial at once. Both sides decide alike: the link that the smaller storeId dialled
- * stays. The other one may be in use already, so it retires: no new request is sent on it, those on their way are still answered there, and
- * it ends a little later. Peer loop only.
+ * Resolves duplicate links on one lane, which occur when two nodes dial each other simultaneously. Both sides apply the
+ * same rule: the link dialled by the smaller store ID is kept. The other link may already be in use, so it retires: it
+ * carries responses to in-flight requests but no new requests, and is closed after a delay. Peer loop only.
  */
 final class DuplicateLinks {
-    static final String REPLACED = "duplicate link: another one took its place";
+    static final String REPLACED = "duplicate link: replaced by another link";
 
     private final PeerConfig config;
     private final PeerWiring wiring;
@@ -20,7 +20,7 @@ final class DuplicateLinks {
         this.wiring = wiring;
     }
 
-    /** Which of the two links ends, and how. */
+    /** Determines the link that is closed or retired. */
     enum Verdict {
         THE_NEW_IS_ONE_TOO_MANY,
         THE_OLD_IS_GONE,
@@ -36,9 +36,10 @@ final class DuplicateLinks {
     }
 
     /**
-     * A link whose other end is surely or probably gone never stays. A second link of the same dialler replaces its first. A node that dials
-     * has no link: so an incumbent that was established before that dial can have begun is gone at the other end. After a power cut this may
-     * be the only sign for a bulk link, on which no heartbeat is missed.
+     * Returns true if the remote end of the existing link is certainly or probably gone. A second link from the same
+     * dialler replaces its first. A node dials only when it has no link, so a link that was established before that
+     * dial could have started is dead at the remote end. After a power failure this may be the only evidence for a bulk
+     * link, which carries no heartbeats.
      */
     private boolean isGone(Session incumbent, Session challenger, Peer peer, Hello hello) {
         boolean restarted = hello.getIncarnation() > peer.progress.most().incarnation();
@@ -49,7 +50,7 @@ final class DuplicateLinks {
         return incumbent.isClosed() || restarted || silent || lost || challenger.dialled == incumbent.dialled;
     }
 
-    /** At most one link of a lane retires at a time. */
+    /** Retires a link. A lane has at most one retiring link, so any previous one is closed. */
     void retire(LaneState lane, Session session) {
         end(lane, REPLACED);
         lane.retiring = session;
@@ -60,7 +61,11 @@ final class DuplicateLinks {
         });
     }
 
-    /** The link that took its place has ended first, so the one that retires serves again. @return false when none retires */
+    /**
+     * Puts the retiring link back into service, because its replacement closed first.
+     *
+     * @return false if the lane has no open retiring link
+     */
     boolean comesBack(LaneState lane) {
         Session session = lane.retiring;
         if (session == null || session.isClosed()) {

@@ -13,13 +13,13 @@ import io.kvcluster.proto.ring.RingTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of messages up to protocol 3: a request names its partition and deadline in its body, and a refusal is an answer of the request's
- * own kind, with a status in it. No kind is added here: later ones need protocol 4.
+ * The message format up to protocol 3: a request carries its partition and deadline in the body, and a rejection is a
+ * normal response with an error status. Do not add message types here; newer types require protocol 4.
  */
 final class EarlierForm {
     private EarlierForm() {}
 
-    /** Of a request without a deadline in its head. */
+    /** Returns the partition of a legacy request, which is recognized by having no deadline in its header. */
     static int partition(PeerMessage request) {
         return switch (request.getBodyCase()) {
             case VERSION_QUESTION -> request.getVersionQuestion().getPartition();
@@ -33,7 +33,7 @@ final class EarlierForm {
         };
     }
 
-    /** Of a request without a deadline in its head. */
+    /** Returns the deadline from the body of a legacy request. */
     static int deadlineMillis(PeerMessage request) {
         return switch (request.getBodyCase()) {
             case VERSION_QUESTION -> request.getVersionQuestion().getDeadlineMillis();
@@ -48,7 +48,7 @@ final class EarlierForm {
         };
     }
 
-    /** Repeats the head in the body, for a node that looks for it there. */
+    /** Copies partition and deadline from the header into the body, for older peers. */
     static void fill(PeerMessage.Builder request) {
         int partition = request.getPartition();
         int millis = request.getDeadlineMillis();
@@ -72,7 +72,11 @@ final class EarlierForm {
         }
     }
 
-    /** @param newer the ring that the sender of the request lacks */
+    /**
+     * Builds a legacy rejection.
+     *
+     * @param newer the newer ring to attach, or null
+     */
     static PeerMessage.Builder refusal(PeerMessage request, PeerStatus why, @Nullable RingTable newer) {
         PeerMessage.Builder answer = PeerMessage.newBuilder().setId(request.getId());
         return switch (request.getBodyCase()) {
@@ -98,7 +102,7 @@ final class EarlierForm {
         };
     }
 
-    /** Of an answer without a refusal in its head: OK when it is one. */
+    /** Returns the status from the response body, or OK if the response type has no status. */
     static PeerStatus status(PeerMessage answer) {
         return switch (answer.getBodyCase()) {
             case VERSION_ANSWER -> answer.getVersionAnswer().getStatus();
@@ -112,7 +116,7 @@ final class EarlierForm {
         };
     }
 
-    /** The ring in a refusal; the default instance when there is none. */
+    /** Returns the ring attached to a rejection, or the default instance if there is none. */
     static RingTable newerRing(PeerMessage refusal) {
         return switch (refusal.getBodyCase()) {
             case VERSION_ANSWER -> refusal.getVersionAnswer().getRing();

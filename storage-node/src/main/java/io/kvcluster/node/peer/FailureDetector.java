@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends heartbeats, marks peers DOWN that are silent, and closes links that are half open. Peer loop only. */
+/** Sends heartbeats, marks silent peers DOWN and closes half-open links. Peer loop only. */
 final class FailureDetector {
     private static final Logger log = LoggerFactory.getLogger(FailureDetector.class);
-    /** A peer is marked DOWN at most one check after suspectAfter. */
+    /** A silent peer is marked DOWN at most one check interval after {@link PeerConfig#suspectAfter}. */
     private static final int CHECKS_PER_HEARTBEAT = 5;
 
     private final PeerConfig config;
@@ -66,15 +66,18 @@ final class FailureDetector {
         peer.up = false;
         peer.ready = false;
         peer.sinceMillis = wiring.clock().wallMillis();
-        log.warn("{} (store {}) is DOWN: silent for {} ms", peer.name, peer.storeId, silentNanos / 1_000_000);
+        log.warn("{} (store {}) is DOWN: nothing received for {} ms", peer.name, peer.storeId, silentNanos / 1_000_000);
     }
 
-    /** Sends a heartbeat to every linked peer: at its time, and at once when its content has changed. */
+    /**
+     * Sends a heartbeat to every linked peer. Called periodically, and immediately when the heartbeat's content
+     * changes.
+     */
     void beat() {
         PeerMessage message = heartbeat(wiring);
         for (Peer peer : peers.all()) {
             Session session = peer.foreground.established;
-            // Not to a peer that reads nothing: its outbox would only grow.
+            // Skip a peer that is not reading, or its outbox would grow without limit.
             if (session != null && !session.isClosed() && session.queued() < config.queueMessages()) {
                 session.offerSystem(message);
             }

@@ -10,9 +10,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a stream. Every call of the listener is made on the link's event loop, none after {@code closed}. */
+/**
+ * One end of a gRPC peer stream. All listener callbacks run on the link's event loop, and none follows {@code closed}.
+ */
 abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits AcceptedLink, DialledLink, UnreachableLink {
-    /** One for the operations that the sockets brought, and one for what these gather behind them: the question that confirms reads. */
+    /**
+     * Number of times that a flush is requeued: once for the operations read from the sockets, and once for their
+     * batched follow-up work, the ReadIndex request.
+     */
     private static final int PASSES_OF_A_TURN = 2;
 
     private final EventLoop eventLoop;
@@ -26,12 +31,12 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
         this.eventLoop = eventLoop;
     }
 
-    /** Before the first callback. */
+    /** Sets the listener. Must be called before the first callback. */
     void listener(Transport.Listener<PeerFrame> owner) {
         listener = owner;
     }
 
-    /** The address at the other end of the connection of a call that began. */
+    /** Returns the remote IP address of a started call, or the fallback if it is unknown. */
     static String remoteHost(Attributes ofCall, String otherwise) {
         return ofCall.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
                 ? remote.getAddress().getHostAddress()
@@ -44,8 +49,8 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
     }
 
     /**
-     * Lets the loop's other tasks go first, so that all that a turn has for the peer is one frame and one write to the socket (ADR 8). Tasks
-     * that are given here keep their order.
+     * Runs a task after the loop's other tasks, so that all messages of one event-loop iteration share one frame and
+     * one socket write (ADR 8). Tasks passed to this method keep their order.
      */
     void afterTurn(Runnable task) {
         after(PASSES_OF_A_TURN, task);
@@ -105,7 +110,7 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
         try {
             eventLoop.execute(task);
         } catch (RejectedExecutionException closing) {
-            // The transport is shut down: nobody is left to hear of links.
+            // The transport has shut down, so the callback is no longer needed.
         }
     }
 }

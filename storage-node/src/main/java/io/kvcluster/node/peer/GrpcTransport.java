@@ -31,9 +31,9 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Links as bidirectional gRPC streams without deadline; one connection for each dialled link. All calls of a listener come
- * on the event loop of its link, which also serialises its frames: there is no executor in between. The peers' port is
- * shared with other services, which must not block either.
+ * Implements links as bidirectional gRPC streams without a deadline, with one connection per dialled link. Listener
+ * callbacks and frame serialization run directly on the link's event loop. Other services that share the peer port also
+ * run on the event loops and must not block.
  */
 public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable {
     private static final MethodDescriptor<PeerFrame, PeerFrame> CONNECT =
@@ -41,7 +41,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
 
     private static final int MESSAGE_BYTES = Limits.PEER_MESSAGE_BYTES + 64 * 1024;
     private static final int FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
-    /** A link takes frames while the transport holds less than this. */
+    /** A link accepts frames while the transport buffers fewer bytes than this. */
     static final int READY_THRESHOLD_BYTES = 512 * 1024;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
@@ -60,13 +60,15 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
     private @Nullable Server server;
 
     /**
-     * @param bindAddress where to listen, and the source of what is dialled unless it is a wildcard
-     * @param port to listen on, 0 for any free one
-     * @param peerPort of addresses that name none
+     * Listen and dial settings.
+     *
+     * @param bindAddress listen address; also the source address of outgoing connections, unless it is a wildcard
+     * @param port listen port, or 0 for any free port
+     * @param peerPort default port for peer addresses without one
      */
     public record Config(String bindAddress, int port, int peerPort) {}
 
-    /** @param eventLoops for all links; not closed here */
+    /** @param eventLoops run all links; the caller closes them */
     public GrpcTransport(Config config, EventLoops eventLoops) {
         this.config = config;
         this.eventLoops = eventLoops;
@@ -78,10 +80,11 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
     }
 
     /**
-     * Listens. Links that come before {@link #accept} are refused; other services are served.
+     * Starts the server. Until {@link #accept} is called, peer links are rejected, but the other services are
+     * available.
      *
-     * @param others share the port, and must not block
-     * @throws IOException naming the address when it cannot be bound
+     * @param others services that share the port; they must not block
+     * @throws IOException if the address cannot be bound
      */
     public void start(List<BindableService> others) throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
@@ -104,11 +107,11 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
         server = builder.build().start();
     }
 
-    /** The port listened on. */
+    /** Returns the bound port. */
     public int port() {
         Server running = server;
         if (running == null) {
-            throw new IllegalStateException("not started");
+            throw new IllegalStateException("the peer transport has not been started");
         }
         return running.getPort();
     }
@@ -116,7 +119,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
     private ServerCall.Listener<PeerFrame> accepted(ServerCall<PeerFrame, PeerFrame> call, Metadata headers) {
         Acceptor<PeerFrame> owner = acceptor;
         if (owner == null) {
-            call.close(Status.UNAVAILABLE.withDescription("it is still recovering"), new Metadata());
+            call.close(Status.UNAVAILABLE.withDescription("the node is still recovering"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         call.setOnReadyThreshold(READY_THRESHOLD_BYTES);
@@ -137,7 +140,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
         }
     }
 
-    /** @throws IllegalArgumentException when nothing can be at such an address */
+    /** @throws IllegalArgumentException if the address is malformed */
     private DialledLink dial(String address, EventLoop eventLoop, Listener<PeerFrame> listener) {
         HostAndPort target = HostAndPort.fromString(address).withDefaultPort(config.peerPort());
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(target.getHost(), target.getPort())
@@ -167,7 +170,9 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
         return new DialledLink(channel, call, eventLoop, address, listener);
     }
 
-    /** Ends the server and its links; returns when they are gone, or after a second. A link is closed by the node that dialled it. */
+    /**
+     * Stops the server and its accepted links, waiting up to one second. Dialled links must be closed by their owner.
+     */
     @Override
     public void close() {
         Server running = server;

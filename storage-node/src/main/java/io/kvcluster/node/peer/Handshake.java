@@ -6,41 +6,48 @@ import io.kvcluster.proto.peer.Lane;
 import io.kvcluster.proto.ring.RingTable;
 import java.util.regex.Pattern;
 
-/** The Hello that each side of a link begins with, and the rules by which the other side judges it. */
+/** Builds and validates the Hello message that each side sends first on a link. */
 final class Handshake {
     static final int PROTOCOL_MIN = 1;
     /**
-     * 2: exchanges between replicas. 3: messages of more than {@link Limits#PEER_FRAME_BYTES}. 4: partition and deadline of a request in the
-     * head of the message. 5: Raft groups. 6: keys that groups give back. 7: reads of several groups are
-     * confirmed together. 8: forced recovery; heartbeats report a full disk.
+     * The newest protocol version. Each version added:
+     * <ul>
+     * <li>2: anti-entropy repair
+     * <li>3: messages larger than {@link Limits#PEER_FRAME_BYTES}
+     * <li>4: partition and deadline in the message header
+     * <li>5: Raft groups
+     * <li>6: key release
+     * <li>7: batched ReadIndex across Raft groups
+     * <li>8: forced recovery, and the disk-full flag in heartbeats
+     * </ul>
      */
     static final int PROTOCOL_MAX = 8;
 
-    /** Since which one. Earlier releases end the link for a larger message. */
+    /** First protocol with large messages. Older releases close the link when they receive one. */
     static final int LARGE_MESSAGES = 3;
 
-    /** Since which one. For earlier releases requests have both in their bodies too. */
+    /** First protocol with partition and deadline in the header. Requests to older peers repeat both in the body. */
     static final int HEADS = 4;
-    /** Since which one. */
+    /** First protocol with Raft groups. */
     static final int GROUPS = 5;
 
     private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
 
-    private static final String ANOTHER_STORE = "store %s was expected there and %s (%s) answered";
+    private static final String ANOTHER_STORE = "expected store %s at this address, but reached store %s (%s)";
 
     private Handshake() {}
 
     sealed interface Verdict {
         record Welcome() implements Verdict {}
 
-        /** A sentence that both sides log. */
+        /** The Hello was rejected. Both sides log the reason. */
         record Refused(String why) implements Verdict {}
     }
 
     /**
-     * The most that a store has shown so far: neither may go back.
+     * The highest incarnation and durable LSN that a store has reported. Neither may decrease.
      *
-     * @param incarnation 0: nothing known
+     * @param incarnation 0 if unknown
      */
     record Known(int incarnation, long durableLsn) {
         static final Known NOTHING = new Known(0, 0);
@@ -50,7 +57,7 @@ final class Handshake {
         }
     }
 
-    /** @param expectedStoreId the store that is dialled; empty when the other side dialled */
+    /** @param expectedStoreId the store being dialled; empty on an accepted link */
     static Hello hello(PeerWiring wiring, Lane lane, String expectedStoreId) {
         LocalStore self = wiring.self();
         RingTable ring = wiring.rings().table();
@@ -70,17 +77,21 @@ final class Handshake {
                 .build();
     }
 
-    /** @param expectedStoreId the store that was dialled; empty when the other side dialled */
+    /**
+     * Validates a peer's Hello.
+     *
+     * @param expectedStoreId the store that was dialled; empty on an accepted link
+     */
     static Verdict judge(Hello theirs, LocalStore ours, String expectedStoreId, Known known) {
         if (theirs.getLane() != Lane.FOREGROUND && theirs.getLane() != Lane.BULK) {
-            return refused("Hello names no lane");
+            return refused("Hello does not specify a valid lane");
         }
         if (!STORE_ID.matcher(theirs.getStoreId()).matches()) {
             return refused("storeId \"%s\" is not 16 lower-case hex digits", theirs.getStoreId());
         }
         if (theirs.getProtocolMin() > PROTOCOL_MAX || theirs.getProtocolMax() < ours.protocolMin()) {
             return refused(
-                    "protocol %d..%d of %s and protocol %d..%d of %s have nothing in common",
+                    "no common protocol version: %3$s supports %1$d..%2$d, %6$s supports %4$d..%5$d; upgrade the older node",
                     theirs.getProtocolMin(),
                     theirs.getProtocolMax(),
                     theirs.getName(),
@@ -101,7 +112,7 @@ final class Handshake {
                 && !ours.clusterId().isEmpty()
                 && !theirs.getClusterId().equals(ours.clusterId())) {
             return refused(
-                    "%s belongs to cluster id %s, %s to %s",
+                    "%s belongs to cluster id %s, but %s belongs to %s",
                     theirs.getName(), theirs.getClusterId(), ours.name(), ours.clusterId());
         }
         return judgeProgress(theirs.getStoreId(), theirs.getIncarnation(), theirs.getDurableLsn(), known);
@@ -111,16 +122,21 @@ final class Handshake {
         return !expectedStoreId.isEmpty() && !expectedStoreId.equals(storeId);
     }
 
-    /** Dots are made of it: a restored volume must become a new store. @param known the least that it must show now */
+    /**
+     * Rejects a store whose incarnation or durable LSN has decreased. Such a store was restored from an older copy and
+     * could reuse dots, so it must rejoin as a new store.
+     *
+     * @param known the lowest acceptable values
+     */
     static Verdict judgeProgress(String storeId, int incarnation, long durableLsn, Known known) {
         if (incarnation < known.incarnation()) {
             return refused(
-                    "incarnation of store %s went back from %d to %d: a restored volume must become a new store",
+                    "incarnation of store %s decreased from %d to %d: a restored volume must become a new store",
                     storeId, known.incarnation(), incarnation);
         }
         if (durableLsn < known.durableLsn()) {
             return refused(
-                    "durable LSN of store %s went back from %d to %d: a restored volume must become a new store",
+                    "durable LSN of store %s decreased from %d to %d: a restored volume must become a new store",
                     storeId, known.durableLsn(), durableLsn);
         }
         return new Verdict.Welcome();

@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts the messages of a frame: answers to the loops that asked (one task per loop and frame), requests to their handler,
- * heartbeats and rings to the peer loop. Keeps the HLC of both directions. Called on the transport's threads.
+ * Dispatches the messages of a received frame: responses to the requesting loops (one task per loop and frame),
+ * requests to the handler, and heartbeats and rings to the peer loop. Also observes the HLC of incoming frames and sets
+ * it on outgoing frames. Runs on transport threads.
  */
 final class Inbound {
     private final HlcObserver hlc;
@@ -48,7 +49,10 @@ final class Inbound {
         return frame.setHlc(hlc.current());
     }
 
-    /** False: the frame is to be refused whole. */
+    /**
+     * Advances the HLC to the frame's timestamp. Returns false if the timestamp is too far ahead; the whole frame must
+     * then be rejected.
+     */
     boolean observe(PeerFrame frame) {
         counters.framesReceived.increment();
         if (hlc.tryObserve(frame.getHlc())) {
@@ -97,7 +101,7 @@ final class Inbound {
                     links.onLoop(() -> links.showed(from.storeId, hlc));
                 }
                 case RING_UPDATE -> links.onLoop(() -> links.rings().received(from, message.getRingUpdate()));
-                // Of a kind that a newer protocol knows. Its sender knows from our Hello that we do not.
+                // A message type of a newer protocol. Our Hello has informed the sender that we do not support it.
                 case BODY_NOT_SET -> counters.messagesUnknown.increment();
                 default -> {
                     requests = requests.isEmpty() ? new ArrayList<>(messages.size()) : requests;
@@ -123,12 +127,15 @@ final class Inbound {
         return !isAnswer(message) && (message.hasHeartbeat() || message.hasRingUpdate());
     }
 
-    /** Its sender waits for a response. */
+    /** Returns true if the sender waits for a response. */
     private static boolean isRequest(PeerMessage message) {
         return message.getId() != 0 && message.getBodyCase() != BodyCase.BODY_NOT_SET && !isAnswer(message);
     }
 
-    /** A request has an odd number, and its answer the next one. A ring that nobody asked for has no id. */
+    /**
+     * Requests have odd field numbers and responses even ones. The exception is an unsolicited ring update, which has
+     * no ID.
+     */
     private static boolean isAnswer(PeerMessage message) {
         return message.getRefusalValue() != 0
                 || (message.getBodyCase().getNumber() % 2 == 0

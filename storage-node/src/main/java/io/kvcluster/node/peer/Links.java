@@ -11,10 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The links of this node, on the peer loop: judges Hellos and heartbeats, and handles the end of a link. {@link PendingLinks} opens them. */
+/**
+ * Manages this node's links: validates Hellos and heartbeats, and handles closed links. {@link PendingLinks} opens
+ * them. Runs on the peer loop.
+ */
 final class Links {
     private static final Logger log = LoggerFactory.getLogger(Links.class);
-    /** Linked stores that the ring does not name. */
+    /** Maximum number of linked stores that are not in the ring. */
     static final int STRANGERS = 64;
 
     private final PeerConfig config;
@@ -60,12 +63,18 @@ final class Links {
         return clocks;
     }
 
-    /** A store may dial itself, by the address of the store that it replaced. Its own clock is not to be compared with itself. */
+    /**
+     * Detects a store that dialled itself, at the address of the store it replaced. It must not compare its clock with
+     * itself.
+     */
     boolean isOwn(Hello hello) {
         return hello.getStoreId().equals(wiring.self().storeId());
     }
 
-    /** The HLC of a frame: of the first one on a link, of one with a heartbeat, or of one that was refused for it. */
+    /**
+     * Records a frame's HLC for skew detection. Called for the first frame of a link, for frames with a heartbeat, and
+     * for frames rejected because of their HLC.
+     */
     void showed(String storeId, long hlc) {
         Peer peer = peers.find(storeId);
         if (peer != null && hlc > 0) {
@@ -84,7 +93,7 @@ final class Links {
         return Handshake.hello(wiring, session.lane(), session.expectedStoreId);
     }
 
-    // --- the stores to keep links with
+    // --- target stores
 
     void targets(List<PeerTarget> targets) {
         for (Peer peer : peers.all()) {
@@ -118,7 +127,7 @@ final class Links {
         }
     }
 
-    /** On a link that is older than the first ring the cluster ids were not compared. */
+    /** Compares the cluster IDs on links that were established before the first ring, when the ID was still unknown. */
     private void checkClusterId(Peer peer) {
         String ours = wiring.self().clusterId();
         for (LaneState lane : List.of(peer.foreground, peer.bulk)) {
@@ -149,7 +158,7 @@ final class Links {
             case Verdict.Refused(String why) -> {
                 refuse(session, why);
                 if (peer == null) {
-                    log.warn("Refused {}: {}", session, why);
+                    log.warn("Rejected {}: {}", session, why);
                 } else {
                     trouble(peer, why);
                 }
@@ -166,7 +175,7 @@ final class Links {
 
     private void welcome(Session session, Hello hello, @Nullable Peer before) {
         if (before == null && peers.all().stream().filter(Peer::isStranger).count() >= STRANGERS) {
-            session.close("too many stores that the ring does not name");
+            session.close("too many links from stores that are not in the ring");
             return;
         }
         Peer peer = before == null ? peers.findOrAdd(hello.getStoreId()) : before;
@@ -183,7 +192,7 @@ final class Links {
         switch (duplicates.settle(incumbent, session, peer, hello)) {
             case THE_NEW_IS_ONE_TOO_MANY -> {
                 if (session.dialled) {
-                    // The other side has accepted it, and may have sent requests on it since.
+                    // The peer has accepted this link and may already have sent requests on it.
                     welcomed(peer, lane, session);
                     duplicates.retire(lane, session);
                 } else {
@@ -239,7 +248,7 @@ final class Links {
         peer.ringHash = hello.getRingHash();
     }
 
-    /** A Hello on an established link: the other side got its first ring. */
+    /** Validates a repeated Hello on an established link, for example after the peer received its first ring. */
     void judgeAgain(Session session, Peer peer, Hello hello) {
         if (session.isClosed()) {
             return;
@@ -253,13 +262,15 @@ final class Links {
         }
     }
 
-    /** This store speaks fewer protocols than before: those that know none of them are refused, the others hear of it. */
+    /**
+     * Applies a raised minimum protocol version: closes links to peers below it, and sends a new Hello to the others.
+     */
     void endEarlier() {
         for (Peer peer : peers.all()) {
             for (LaneState lane : List.of(peer.foreground, peer.bulk)) {
                 Session session = lane.established;
                 if (session != null && peer.protocol < wiring.self().protocolMin()) {
-                    refuse(session, "it speaks only protocol " + peer.protocol);
+                    refuse(session, peer.name + " supports only protocol versions up to " + peer.protocol);
                 } else if (session != null) {
                     session.helloAgain();
                 }
@@ -269,13 +280,13 @@ final class Links {
 
     private void refuse(Session session, String why) {
         counters.hellosRefused.increment();
-        log.debug("Refused {}: {}", session, why);
+        log.debug("Rejected {}: {}", session, why);
         session.close(why);
     }
 
     // --- heartbeats
 
-    /** A heartbeat on a link that retires may be older than the newest one on the link in its place. */
+    /** Handles a heartbeat. Ignores heartbeats on a retiring link, which may be older than those on its replacement. */
     void heartbeat(Session session, Peer peer, Heartbeat heartbeat) {
         if (session.isClosed() || peer.foreground.retiring == session) {
             return;
@@ -323,9 +334,9 @@ final class Links {
         }
     }
 
-    // --- the end of a link
+    // --- closed links
 
-    /** On a thread of the transport. */
+    /** Called on a transport thread. */
     void sessionClosed(Session session, String why) {
         for (PendingRequests table : tables) {
             table.loop().post(() -> table.lost(session));
@@ -361,7 +372,7 @@ final class Links {
         departures.linkEnded();
     }
 
-    /** Logged when it changes, not with each try. */
+    /** Records why a peer has no link. Logs only when the reason changes, not on every retry. */
     private static void trouble(Peer peer, String why) {
         if (peer.foreground.established == null && !peer.trouble.equals(why)) {
             peer.trouble = why;
@@ -369,7 +380,7 @@ final class Links {
         }
     }
 
-    /** Closes links without a Hello in time, and those on which nothing was heard for too long. */
+    /** Closes links whose handshake has timed out or whose peer has been silent for too long. */
     void closeSilent(long nowNanos) {
         pending.closeLate(nowNanos);
         for (Peer peer : peers.all()) {
@@ -385,7 +396,11 @@ final class Links {
         }
     }
 
-    /** No new link, and the present ones end when peers have their answers. @param alone runs when they did, or this took too long */
+    /**
+     * Starts graceful shutdown. No new link is opened, and peers close the existing links once they have all responses.
+     *
+     * @param alone runs when the links have closed, or after a timeout
+     */
     void leave(Runnable alone) {
         stopped = true;
         pending.stop();

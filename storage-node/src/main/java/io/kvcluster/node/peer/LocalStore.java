@@ -1,37 +1,40 @@
 package io.kvcluster.node.peer;
 
-/** What this store says of itself in a Hello and in heartbeats. Any thread. */
+/** The local state that this store reports in Hellos and heartbeats. Thread-safe. */
 public interface LocalStore {
-    /** The pod. */
+    /** Returns the pod name. */
     String name();
 
-    /** 16 lower-case hex digits. */
+    /** Returns the store ID, as 16 lower-case hex digits. */
     String storeId();
 
     int incarnation();
 
-    /** The earliest protocol that it speaks. */
+    /** Returns the oldest protocol version that this store accepts. */
     default int protocolMin() {
         return Handshake.PROTOCOL_MIN;
     }
 
-    /** Empty before the first ring. */
+    /** Returns the cluster ID, or an empty string before the first ring. */
     String clusterId();
 
-    /** The stable host name by which the ring knows this node. */
+    /** Returns this node's stable host name, as listed in the ring. */
     String address();
 
-    /** Never goes back, restarts included: peers refuse a store whose value did (a restored volume). */
+    /**
+     * Returns the durable LSN. It must never decrease, even across restarts: peers treat a decrease as a restored
+     * volume and reject the store.
+     */
     long durableLsn();
 
-    /** Serves clients. */
+    /** Returns true if the node serves clients. */
     boolean ready();
 
-    /** Refuses new values for lack of space. */
+    /** Returns true if the store rejects new values because its disk is full. */
     default boolean diskFull() {
         return false;
     }
 
-    /** The newest ring epoch under which it held nothing that others wait for; see {@link Peers#gaveUpTo}. */
+    /** Returns the newest ring epoch at which this store had no data left to drain; see {@link Peers#gaveUpTo}. */
     long gaveUpTo();
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that wait for one link, bounded. Any thread adds; the link's thread alone takes them out, as frames. Of the threads that
- * add, exactly one is told to wake the link; the link stays awake until a flush has found the box empty.
+ * The bounded send queue of one link. Any thread may add messages; only the link's thread removes them. Exactly one
+ * producer is chosen to wake the link, which then stays awake until a flush finds the queue empty.
  */
 final class Outbox {
     private final int maxMessages;
@@ -19,7 +19,7 @@ final class Outbox {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean awake = new AtomicBoolean();
 
-    /** Taken from the queue but did not fit the last frame. Link's thread only. */
+    /** A dequeued message that did not fit into the previous frame. Link thread only. */
     private @Nullable Outgoing held;
 
     Outbox(int maxMessages, long maxBytes) {
@@ -27,17 +27,20 @@ final class Outbox {
         this.maxBytes = maxBytes;
     }
 
-    /** False when full for requests. */
+    /** Queues a request. Returns false if the limit for requests has been reached. */
     boolean offerRequest(Outgoing request) {
         return offer(request, maxMessages, maxBytes);
     }
 
-    /** Answers have room of their own, so that requests cannot starve them. */
+    /** Queues a response. Responses have three times the limit of requests, so that requests cannot starve them. */
     boolean offerAnswer(Outgoing answer) {
         return offer(answer, 3 * maxMessages, 3 * maxBytes);
     }
 
-    /** Heartbeats and rings: few by nature, and most needed when the box is full. */
+    /**
+     * Queues a message without checking the limits. Heartbeats and rings use this: they are rare, and matter most when
+     * the queue is full.
+     */
     void add(Outgoing message) {
         messages.incrementAndGet();
         bytes.addAndGet(message.bytes);
@@ -45,7 +48,7 @@ final class Outbox {
     }
 
     private boolean offer(Outgoing message, int messageLimit, long byteLimit) {
-        // Checked before adding: several threads may overshoot by one message each, which the limits can bear.
+        // The check is not atomic with the add. Each thread may exceed the limit by one message, which is acceptable.
         if (messages.get() >= messageLimit || bytes.get() + message.bytes > byteLimit) {
             return false;
         }
@@ -53,18 +56,24 @@ final class Outbox {
         return true;
     }
 
-    /** True for exactly one caller until the box was found empty: that one wakes the link. */
+    /** Returns true if the caller must wake the link. Returns true only once until the link next goes idle. */
     boolean mustWake() {
         return !awake.get() && awake.compareAndSet(false, true);
     }
 
-    /** The link found nothing left. True when something came meanwhile and the link must go on. */
+    /**
+     * Marks the link idle after it found the queue empty. Returns true if a message arrived concurrently and the link
+     * must keep flushing.
+     */
     boolean restAndRecheck() {
         awake.set(false);
         return messages.get() > 0 && mustWake();
     }
 
-    /** Fills a frame with what waits, up to {@code frameBytes} and at least one message. False: nothing waits. Link's thread only. */
+    /**
+     * Moves queued messages into a frame, up to {@code frameBytes} but at least one. Returns false if there was nothing
+     * to send. Link thread only.
+     */
     boolean fill(PeerFrame.Builder frame, int frameBytes) {
         int size = 0;
         for (Outgoing next = take(); next != null; next = take()) {

@@ -2,16 +2,18 @@ package io.kvcluster.node.peer;
 
 import io.kvcluster.proto.peer.PeerMessage;
 
-/** A message that waits for its frame. */
+/** A message in a link's send queue. */
 final class Outgoing {
     final PeerMessage message;
-    /** In a frame, with tag and length. */
+    /** Size in a frame, including tag and length. */
     final int bytes;
 
-    /** Set by the link's thread as the message goes into a frame; read elsewhere only after the link closed. */
+    /**
+     * Set by the link's thread when the message enters a frame. Other threads read it only after the link has closed.
+     */
     boolean taken;
 
-    /** Its deadline has passed, so it need not be sent any more. */
+    /** The deadline has passed, so the message can be skipped. */
     volatile boolean abandoned;
 
     Outgoing(PeerMessage message) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Another store. The peer loop owns it; the volatile fields may be read on any thread. */
+/** The state of one remote store. Owned by the peer loop; volatile fields may be read from any thread. */
 final class Peer implements ClockPeer {
     static final int FRAME_HEAD_BYTES = 32;
 
@@ -18,30 +18,31 @@ final class Peer implements ClockPeer {
     final LaneState foreground;
     final LaneState bulk;
 
-    /** Absent for a stranger: a store that dialled us and that our ring does not name (yet). */
-    @Nullable
-    PeerTarget target;
+    /** Null for a store that dialled this node but is not (yet) in the local ring. */
+    @Nullable PeerTarget target;
 
-    /** The name of its pod; of a stranger as it said in its Hello. */
+    /** The pod name. For a store that is not in the ring, the name from its Hello. */
     volatile String name = "";
 
     final StoreProgress progress;
     String clusterId = "";
     String learnedAddress = "";
 
-    /** The last ring epoch and hash that the store named. */
+    /** The epoch of the ring that the peer last reported. */
     volatile long ringEpoch;
 
     String ringHash = "";
-    /** The epoch of the own ring that was sent last on this link. */
+    /** The epoch of the last ring sent to the peer on the current link. */
     long ringSent;
-    /** The newest epoch of the store's ring that was answered with a heartbeat at once, so that the store sends that ring. */
+    /**
+     * The newest ring epoch requested from the peer. The request is an immediate heartbeat that shows our older epoch.
+     */
     long ringAsked;
 
     private final ClockWatch.Samples clockSamples = new ClockWatch.Samples();
-    /** The newest protocol that both speak; 0 before a Hello. */
+    /** The newest protocol version that both sides support; 0 before the first Hello. */
     volatile int protocol;
-    /** The earliest protocol that the peer speaks. */
+    /** The oldest protocol version that the peer accepts. */
     volatile int protocolMin;
 
     volatile boolean ready;
@@ -51,14 +52,14 @@ final class Peer implements ClockPeer {
     /** See {@link Peers#isDiskFull}. */
     volatile boolean diskFull;
 
-    /** It sent a message that could not be read since its foreground link was made. Any thread. */
+    /** Whether the peer has sent a malformed message since its foreground link was established. */
     final AtomicBoolean unreadable = new AtomicBoolean();
 
     volatile boolean up;
     volatile long sinceMillis;
     volatile boolean everHeard;
     volatile long heardNanos;
-    volatile String trouble = "never linked";
+    volatile String trouble = "never connected";
 
     Peer(String storeId, StoreProgress progress, Backoff foreground, Backoff bulk, long nowMillis) {
         this.storeId = storeId;
@@ -68,7 +69,7 @@ final class Peer implements ClockPeer {
         this.sinceMillis = nowMillis;
     }
 
-    /** The most bytes of one message to it on the foreground lane. Any thread. */
+    /** Returns the maximum size in bytes of a foreground message to this peer. Thread-safe. */
     int messageBytes() {
         int most = protocol >= Handshake.LARGE_MESSAGES ? Limits.PEER_MESSAGE_BYTES : Limits.PEER_FRAME_BYTES;
         return most - FRAME_HEAD_BYTES;
@@ -78,7 +79,10 @@ final class Peer implements ClockPeer {
         return lane == Lane.BULK ? bulk : foreground;
     }
 
-    /** Where to dial: where it was reached last, then hint and ring. */
+    /**
+     * Returns the addresses to dial: the operator's address hint, then the ring's address. The last working address
+     * comes first if it is neither of these.
+     */
     List<String> candidates() {
         List<String> all = new ArrayList<>();
         if (target != null) {
@@ -105,7 +109,7 @@ final class Peer implements ClockPeer {
         return target == null;
     }
 
-    /** Some link is open, be it one that retires. */
+    /** Returns true if any link is open, including a retiring one. */
     boolean hasLink() {
         return isLinked() || foreground.retiring != null || bulk.retiring != null;
     }
@@ -114,34 +118,32 @@ final class Peer implements ClockPeer {
         return foreground.established != null || bulk.established != null;
     }
 
-    /** Any thread of the transport. */
+    /** Records that a frame was received. May be called from any transport thread. */
     void heard(long nanos) {
         heardNanos = nanos;
         everHeard = true;
     }
 
-    /** One of the two links. */
+    /** The link state of one lane. */
     static final class LaneState {
         final Lane lane;
         final Backoff backoff;
         boolean wanted;
 
-        @Nullable
-        Session dialling;
+        @Nullable Session dialling;
 
         Loop.@Nullable Timer redial;
         volatile @Nullable Session established;
 
-        /** Was established until a duplicate took its place. Peer loop only. */
-        @Nullable
-        Session retiring;
+        /** The previously established link, which only completes in-flight requests. Peer loop only. */
+        @Nullable Session retiring;
 
         LaneState(Lane lane, Backoff backoff) {
             this.lane = lane;
             this.backoff = backoff;
         }
 
-        /** Messages that wait now. Any thread. */
+        /** Returns the number of queued messages. Thread-safe. */
         int depth() {
             Session session = established;
             return session == null ? 0 : session.queued();

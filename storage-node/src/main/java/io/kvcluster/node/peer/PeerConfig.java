@@ -4,17 +4,19 @@ import io.kvcluster.node.command.Limits;
 import java.time.Duration;
 
 /**
- * Times and bounds of the peer links.
+ * Timeouts and limits of peer links.
  *
- * @param heartbeat between two heartbeats on the foreground lane
- * @param suspectAfter without a frame heard: DOWN
- * @param silentAfter without a frame heard: the link is half open and gets closed
- * @param helloTimeout from the start of a link to the end of both Hellos
- * @param backoffMin first wait before dialling again; doubles up to {@code backoffMax}, half of it by chance
- * @param frameBytes aim for a foreground frame; a larger message travels alone, up to {@link Limits#PEER_FRAME_BYTES}
- * @param bulkFrameBytes bound of a bulk frame and of a message in it
- * @param queueMessages requests waiting for one link, {@code queueBytes} their size; with answers up to thrice that
- * @param asksPerLoop questions of one loop that wait for an answer
+ * @param heartbeat interval between heartbeats on the foreground lane
+ * @param suspectAfter time without a frame after which a peer is marked DOWN
+ * @param silentAfter time without a frame after which a link is considered half-open and is closed
+ * @param helloTimeout time limit from opening a link to completing the handshake
+ * @param backoffMin initial redial delay; doubles up to {@code backoffMax}, with 50% jitter
+ * @param frameBytes target size of a foreground frame; a larger message gets its own frame, up to {@link
+ *     Limits#PEER_MESSAGE_BYTES}
+ * @param bulkFrameBytes maximum size of a bulk frame and of each message in it
+ * @param queueMessages maximum number of requests queued for one link; responses may use three times as many
+ * @param queueBytes the same limit in bytes
+ * @param asksPerLoop maximum number of pending requests per loop
  */
 public record PeerConfig(
         Duration heartbeat,
@@ -35,18 +37,28 @@ public record PeerConfig(
         require(helloTimeout.compareTo(Duration.ZERO) > 0, "helloTimeout must be positive: " + helloTimeout);
         require(backoffMin.compareTo(Duration.ZERO) > 0, "backoffMin must be positive: " + backoffMin);
         require(backoffMax.compareTo(backoffMin) >= 0, "backoffMax must not be below backoffMin: " + backoffMax);
-        require(frameBytes > 0 && frameBytes <= Limits.PEER_FRAME_BYTES, "frameBytes out of range: " + frameBytes);
-        require(bulkFrameBytes > 0 && bulkFrameBytes <= frameBytes, "bulkFrameBytes out of range: " + bulkFrameBytes);
+        require(
+                frameBytes > 0 && frameBytes <= Limits.PEER_FRAME_BYTES,
+                "frameBytes must be 1.." + Limits.PEER_FRAME_BYTES + ": " + frameBytes);
+        require(
+                bulkFrameBytes > 0 && bulkFrameBytes <= frameBytes,
+                "bulkFrameBytes must be 1.." + frameBytes + ": " + bulkFrameBytes);
         require(queueMessages > 0, "queueMessages must be positive: " + queueMessages);
         require(queueBytes > 0, "queueBytes must be positive: " + queueBytes);
-        require(asksPerLoop > 0 && asksPerLoop <= 1 << 20, "asksPerLoop must be 1..1048576: " + asksPerLoop);
+        require(
+                asksPerLoop > 0 && asksPerLoop <= 1 << 20,
+                "maxPendingRequestsPerLoop must be 1..1048576: " + asksPerLoop);
     }
 
     public static PeerConfig defaults() {
         return suspecting(Duration.ofSeconds(2));
     }
 
-    /** The usual ones with another {@code suspectAfter}; what depends on it follows. The same on all nodes, for a peer's heartbeats are its own. */
+    /**
+     * Returns the defaults with the given failure-detection timeout, from which the heartbeat interval and the
+     * half-open timeout are derived. All nodes must use the same value, because each node chooses its own heartbeat
+     * interval.
+     */
     public static PeerConfig suspecting(Duration suspectAfter) {
         Duration quarter = suspectAfter.dividedBy(4);
         Duration usual = Duration.ofMillis(500);

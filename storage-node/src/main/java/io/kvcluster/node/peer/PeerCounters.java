@@ -2,26 +2,26 @@ package io.kvcluster.node.peer;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Totals since start, for metrics. Any thread. */
+/** Metric counters, cumulative since startup. Thread-safe. */
 public final class PeerCounters {
     public final LongAdder framesSent = new LongAdder();
     public final LongAdder framesReceived = new LongAdder();
     public final LongAdder messagesSent = new LongAdder();
     public final LongAdder messagesReceived = new LongAdder();
-    /** Asks that found no link or a full queue. */
+    /** Requests that were not sent, because there was no link or the queue was full. */
     public final LongAdder asksNotSent = new LongAdder();
 
     public final LongAdder asksTimedOut = new LongAdder();
     public final LongAdder asksLost = new LongAdder();
-    /** Frames refused whole because their HLC was too far ahead. */
+    /** Frames rejected because their HLC was too far ahead. */
     public final LongAdder framesSkewed = new LongAdder();
-    /** Links refused at Hello: other cluster, protocol, a store that went back. */
+    /** Links rejected because of a different cluster, an incompatible protocol or a restored store. */
     public final LongAdder hellosRefused = new LongAdder();
 
-    /** Messages of a kind that this version does not know, or answers that nobody here can have asked for. */
+    /** Messages of an unknown type, and responses that cannot belong to a request from this node. */
     public final LongAdder messagesUnknown = new LongAdder();
 
-    /** Answers and requests whose contents were no values; counted as refused. */
+    /** Malformed requests and responses. They are treated as rejections. */
     public final LongAdder messagesUnreadable = new LongAdder();
 
     public final LongAdder linksOpened = new LongAdder();

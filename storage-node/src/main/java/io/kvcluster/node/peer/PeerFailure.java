@@ -2,36 +2,36 @@ package io.kvcluster.node.peer;
 
 import io.kvcluster.proto.peer.PeerStatus;
 
-/** Why there is no answer: the request did not reach the peer, or its answer did not come back, or the peer refused it. */
+/** The reason why a request failed: it did not reach the peer, no response arrived, or the peer rejected it. */
 public enum PeerFailure {
-    /** The request certainly never left this node: no link, or its queue is full. */
+    /** The request definitely did not leave this node, because there was no link or its queue was full. */
     NOT_SENT,
-    /** The link broke after the request may have left. */
+    /** The link closed, and the request may have been sent. */
     LOST,
-    /** No answer by the deadline; the request may have been carried out, or may be later. */
+    /** No response arrived before the deadline. The request may have been executed, or may be executed later. */
     TIMEOUT,
 
-    /** The partition has changed since the ring under which the request was made. The newer ring has come with the refusal. */
+    /** The partition has changed since the request's ring epoch. The rejection carried the newer ring. */
     WRONG_EPOCH,
     NOT_A_REPLICA,
-    /** The peer's copy is incomplete or in doubt. */
+    /** The peer's replica is incomplete or suspect. */
     CANNOT_SAY,
-    /** The record that a repair asked for fails its checksum on the peer. */
+    /** The record requested by a repair fails its checksum on the peer. */
     RECORD_DAMAGED,
-    /** The partition's group decides on the key, or is taking it over. */
+    /** The key is Raft-owned, or is being promoted. */
     OWNED,
     OVERLOADED,
     DISK_FULL,
-    /** Its HLC was too far ahead. */
+    /** The peer rejected the frame because its HLC was too far ahead. */
     CLOCK_SKEW,
-    /** The deadline had passed before the work began. */
+    /** The deadline passed before the peer started the request. */
     EXPIRED,
-    /** A client's write at or below a stamp up to which the peer has promised that it holds everything. */
+    /** The timestamp of a client write is at or below the peer's promise (ADR 17). */
     BELOW_WATERMARK,
-    /** The peer could not read the request or carry it out. */
+    /** The peer could not decode or execute the request. */
     FAILED;
 
-    /** The peer has answered, and does not do it. */
+    /** Returns true if the peer responded with a rejection. */
     public boolean isRefusal() {
         return switch (this) {
             case NOT_SENT, LOST, TIMEOUT -> false;

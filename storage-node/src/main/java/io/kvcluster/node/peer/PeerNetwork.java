@@ -9,17 +9,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The room's front: {@link Peers} over a transport. A request of a core loop goes into the outbox of the peer's link and leaves with the
- * transport's next turn; the answers of a frame come back to the loop that asked in one task. The peer loop owns everything that is not on
- * that path: see {@link Links} and {@link FailureDetector}.
+ * Entry point of the package; implements {@link Peers} on a transport. A core loop queues a request in the link's
+ * outbox, and the transport sends it in its next iteration. The responses in a frame return to the requesting loop as
+ * one task. Everything else runs on the peer loop; see {@link Links} and {@link FailureDetector}.
  */
 public final class PeerNetwork implements Peers {
-    /** The protocols that this release speaks. */
+    /** The oldest protocol version that this release supports. */
     public static final int PROTOCOL_MIN = Handshake.PROTOCOL_MIN;
 
     public static final int PROTOCOL_MAX = Handshake.PROTOCOL_MAX;
 
-    /** Since which protocol partitions can be Raft groups. */
+    /** First protocol version with Raft groups. */
     public static final int GROUPS = Handshake.GROUPS;
 
     private static final Logger log = LoggerFactory.getLogger(PeerNetwork.class);
@@ -45,14 +45,17 @@ public final class PeerNetwork implements Peers {
         this.failures = new FailureDetector(config, wiring, peers, links);
     }
 
-    /** Serves peers from now on. Before the transport starts. Once. */
+    /** Starts serving peers. Call once, before the transport starts. */
     public void start(PeerRequestHandler handler) {
         links.inbound().handler(handler);
         wiring.transport().accept(links.pending()::accepted);
         wiring.loop().post(failures::start);
     }
 
-    /** Keeps links with exactly these stores (the own one is skipped), and serves others as long as they hold theirs. Any thread. */
+    /**
+     * Sets the stores to keep links with; the local store is skipped. Other stores are served for as long as they keep
+     * their own links open. Thread-safe.
+     */
     public void targets(List<PeerTarget> targets) {
         List<PeerTarget> copy = List.copyOf(targets);
         wiring.loop().post(() -> {
@@ -61,17 +64,22 @@ public final class PeerNetwork implements Peers {
         });
     }
 
-    /** Ends links with peers that speak only protocols which this store does not speak any more. Any thread. */
+    /** Closes links to peers that do not support this store's current minimum protocol version. Thread-safe. */
     public void judgeAgain() {
         wiring.loop().post(links::endEarlier);
     }
 
-    /** Peers send nothing more from now on, and get their answers. Any thread, before {@link #stop}. @param done runs when the links have ended, or this took too long */
+    /**
+     * Starts graceful shutdown: peers stop sending requests, and pending requests still get responses. Call before
+     * {@link #stop}. Thread-safe.
+     *
+     * @param done runs when the links have closed, or after a timeout
+     */
     public void leave(Runnable done) {
         wiring.loop().post(() -> links.leave(done));
     }
 
-    /** Closes all links and opens no more. Any thread. */
+    /** Closes all links and stops dialling. Thread-safe. */
     public void stop() {
         wiring.loop().post(() -> {
             failures.stop();
@@ -79,7 +87,10 @@ public final class PeerNetwork implements Peers {
         });
     }
 
-    /** Null also for a peer from which a forced recovery separates this store: it gets no request and counts as down. */
+    /**
+     * Returns null if the peer is unknown or a forced recovery separates it from this store. Such a peer gets no
+     * requests and counts as down.
+     */
     private @Nullable Peer usable(String storeId) {
         return wiring.rings().isSeparatedFrom(storeId) ? null : peers.find(storeId);
     }
@@ -151,12 +162,12 @@ public final class PeerNetwork implements Peers {
         return session == null ? "" : session.presentAddress();
     }
 
-    /** As of the last comparison, at most a tenth of a second ago. Any thread. */
+    /** Returns the result of the latest clock comparison, which runs at least every 100 ms. Thread-safe. */
     public ClockReport clock() {
         return links.clocks().report();
     }
 
-    /** Whether the first comparison with the clocks of other members is over. Any thread. */
+    /** Returns true once the first clock comparison with other members has completed. Thread-safe. */
     public boolean hasComparedClocks() {
         return links.clocks().isComparedWithPeers();
     }
@@ -164,7 +175,7 @@ public final class PeerNetwork implements Peers {
     @Override
     public @Nullable String outOfStep() {
         if (!links.clocks().isCompared()) {
-            return "it has not heard the clocks of the other members yet";
+            return "the node has not yet compared its clock with those of the other members";
         }
         ClockReport clock = clock();
         return clock.outOfStep() ? clock.message() : null;
@@ -176,7 +187,7 @@ public final class PeerNetwork implements Peers {
         Peer peer = peers.find(storeId);
         if (peer != null && peer.unreadable.compareAndSet(false, true)) {
             log.error(
-                    "{} (store {}) sent what cannot be read, and counts as if it had refused: {}. More of it is only counted",
+                    "{} (store {}) sent a malformed message, which is treated as a rejection: {}. Further malformed messages on this link are counted but not logged",
                     peer.name,
                     storeId,
                     what.getMessage());
@@ -209,7 +220,7 @@ public final class PeerNetwork implements Peers {
         return peer != null && peer.protocolMin >= protocol;
     }
 
-    /** All peers, linked or not, by storeId. Any thread. */
+    /** Returns a report for every peer, linked or not, ordered by store ID. Thread-safe. */
     public List<PeerReport> reports() {
         long nowNanos = wiring.clock().nanos();
         long nowMillis = wiring.clock().wallMillis();
@@ -236,7 +247,7 @@ public final class PeerNetwork implements Peers {
         return counters;
     }
 
-    /** Messages that wait for links now; for metrics. Any thread. */
+    /** Returns the number of messages queued on all links, for metrics. Thread-safe. */
     public int queued() {
         int sum = 0;
         for (Peer peer : peers.all()) {
@@ -249,11 +260,12 @@ public final class PeerNetwork implements Peers {
         for (PendingRequests table : tables) {
             if (table.loop().equals(loop)) {
                 if (!loop.isCurrent()) {
-                    throw new IllegalStateException("an ask for loop " + loop + " on another thread");
+                    throw new IllegalStateException(
+                            "a request for loop " + loop + " must be sent from that loop's thread");
                 }
                 return table;
             }
         }
-        throw new IllegalArgumentException("the loop is not one of the askers that the room was made for");
+        throw new IllegalArgumentException("loop " + loop + " is not registered as a request loop of the peer network");
     }
 }

@@ -1,15 +1,15 @@
 package io.kvcluster.node.peer;
 
 /**
- * A peer as this node sees it now.
+ * A snapshot of a peer's state as seen from this node.
  *
- * @param up a frame was heard within suspectAfter
- * @param sinceMillis wall clock, of {@code up}
- * @param lastHeardMillis wall clock; 0: never
- * @param address where it is reached now; empty: not linked
- * @param ringEpoch as it last said; 0: none, or never heard
- * @param ready it serves clients, as it last said
- * @param trouble why there is no link, a sentence; empty when there is one
+ * @param up whether a frame was received within {@link PeerConfig#suspectAfter}
+ * @param sinceMillis wall-clock time of the last change between up and down
+ * @param lastHeardMillis wall-clock time of the last received frame; 0 if none
+ * @param address the peer's current address; empty if it is not linked
+ * @param ringEpoch the last reported ring epoch; 0 if none
+ * @param ready whether the peer last reported that it serves clients
+ * @param trouble human-readable reason why there is no link; empty if there is one
  */
 public record PeerReport(
         String storeId,

@@ -7,7 +7,7 @@ import io.kvcluster.ring.Ring;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A request of another store, and the way back. It is answered or refused once, on any thread, at any time later. */
+/** A request from another store. Respond to it or reject it exactly once, from any thread and at any later time. */
 public final class PeerRequest {
     private final String storeId;
     private final PeerMessage message;
@@ -25,7 +25,7 @@ public final class PeerRequest {
         this.rings = rings;
     }
 
-    /** The store that sent it. */
+    /** Returns the sender's store ID. */
     public String storeId() {
         return storeId;
     }
@@ -34,7 +34,7 @@ public final class PeerRequest {
         return message;
     }
 
-    /** The ring epoch under which it was made. */
+    /** Returns the sender's ring epoch. */
     public long epoch() {
         return message.getEpoch();
     }
@@ -43,22 +43,22 @@ public final class PeerRequest {
         return message.getDeadlineMillis() == 0 ? EarlierForm.partition(message) : message.getPartition();
     }
 
-    /** How long the sender waits for the answer, from the arrival of the request on. */
+    /** Returns how long the sender waits for a response, measured from the arrival of the request. */
     public long deadlineNanos() {
         int inHead = message.getDeadlineMillis();
         int millis = inHead == 0 ? EarlierForm.deadlineMillis(message) : inHead;
         return Integer.toUnsignedLong(millis) * 1_000_000;
     }
 
-    /** @param answer its body */
+    /** Sends the response. The caller sets only its body. */
     public void answer(PeerMessage.Builder answer) {
         if (message.getId() == 0) {
-            return; // told, not asked
+            return; // One-way message.
         }
         responder.answer(answer.setId(message.getId()));
     }
 
-    /** The sender hears why; with {@code PEER_WRONG_EPOCH} it gets the ring in use. */
+    /** Rejects the request. A {@code PEER_WRONG_EPOCH} rejection includes the current ring. */
     public void refuse(PeerStatus why) {
         if (message.getId() == 0) {
             return;
@@ -67,7 +67,7 @@ public final class PeerRequest {
         responder.answer(Refusals.of(message, why, newer == null ? null : newer.table()));
     }
 
-    /** The sender hears why, as far as that matters to it. */
+    /** Rejects the request with the status that corresponds to a local refusal. */
     public void refuse(Refusal why) {
         refuse(
                 switch (why) {
@@ -82,7 +82,7 @@ public final class PeerRequest {
                 });
     }
 
-    /** The same request, which runs a task before it is answered or refused. */
+    /** Returns a view of this request that runs a task before it sends the response or rejection. */
     public PeerRequest before(Runnable task) {
         return new PeerRequest(
                 storeId,

@@ -3,19 +3,19 @@ package io.kvcluster.node.peer;
 import io.kvcluster.proto.peer.PeerMessage;
 import java.util.List;
 
-/** Serves what peers ask of this node. */
+/** Handles requests from peers. */
 public interface PeerRequestHandler {
     /**
-     * The requests of one frame, in their order. Called on a thread of the transport, one frame of a link at a time: must
-     * not block; hands the work to core loops. A request whose id is 0 expects no answer.
+     * Handles the requests of one frame, in order. Called on a transport thread, one frame per link at a time. Must not
+     * block; post the work to core loops. A request with ID 0 expects no response.
      */
     void handle(String fromStoreId, List<PeerMessage> requests, Responder responder);
 
-    /** The way back to the sender. */
+    /** Sends responses to the requesting peer. */
     interface Responder {
         /**
-         * Sends an answer that carries the request's id; batched with others. Any thread, any time later. When the link of the
-         * request is gone the answer goes nowhere: its sender has heard LOST.
+         * Queues a response, which must carry the request's ID. May be called from any thread at any later time. If the
+         * link has closed, the response is dropped; the sender has already seen {@link PeerFailure#LOST}.
          */
         void answer(PeerMessage.Builder answer);
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The peers by storeId, in its order. Changed on the peer loop by publishing a new map; read on any thread. */
+/** The peers, ordered by store ID. Copy-on-write: modified on the peer loop, readable from any thread. */
 final class PeerTable {
     private final PeerConfig config;
     private final PeerWiring wiring;

@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * A store to keep a link with.
  *
- * @param name the pod
- * @param addresses where to dial, best first: hint, then the ring's; never empty
- * @param incarnation the least one that may show up under this storeId
+ * @param name the pod name
+ * @param addresses addresses to dial, best first (the operator's hint, then the ring's address); never empty
+ * @param incarnation the lowest acceptable incarnation of this store
  */
 public record PeerTarget(String storeId, String name, List<String> addresses, int incarnation) {
     public PeerTarget {

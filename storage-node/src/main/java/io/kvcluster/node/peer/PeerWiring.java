@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * What a {@link PeerNetwork} is joined to.
+ * The dependencies of a {@link PeerNetwork}.
  *
- * @param time held near the middle of all members' clocks from here
- * @param loop owns links and liveness; not one of the {@code askers}
- * @param askers the loops that may ask, at most 127; an answer is heard on the loop that asked
- * @param random used on {@code loop} only
+ * @param time the clock that the peer network keeps close to the median of the members' clocks
+ * @param loop the peer loop, which owns links and failure detection; must not be a request loop
+ * @param askers the loops that may send requests, at most 127; each response is delivered on the requesting loop
+ * @param random used only on the peer loop
  */
 public record PeerWiring(
         LocalStore self,
@@ -30,7 +30,7 @@ public record PeerWiring(
     public PeerWiring {
         askers = List.copyOf(askers);
         if (askers.isEmpty() || askers.size() > 127) {
-            throw new IllegalArgumentException("1..127 asking loops, not " + askers.size());
+            throw new IllegalArgumentException("the number of request loops must be 1..127: " + askers.size());
         }
     }
 }

@@ -4,65 +4,87 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.peer.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
-/** The other stores, as rooms above see them: ask, tell, and whether they are alive. */
+/** Lets other packages send messages to other stores and query their state. */
 public interface Peers {
     /**
-     * Asks a peer on the foreground lane. Exactly one call of {@code listener} follows, on {@code loop}, never before this
-     * returns, at most 20 ms after {@code deadlineNanos} (of the node's monotonic clock).
+     * Sends a request on the foreground lane. The listener is called exactly once, on {@code loop}, after this method
+     * has returned and at most 20 ms after {@code deadlineNanos} (on the node's monotonic clock).
      *
-     * @param request its epoch, partition and body; its id and deadline are set here
-     * @param loop one of the loops that the room was made for, and the current one
+     * @param request must have its epoch, partition and body set; this method sets the ID and the deadline
+     * @param loop the calling loop, which must be a registered request loop
      */
     void ask(String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener);
 
-    /** As {@link #ask} on the bulk lane, which is opened by the first need of it; until it is open: NOT_SENT. At most 64 KiB. */
+    /**
+     * Like {@link #ask}, but on the bulk lane, where messages are limited to 64 KiB. The first call opens the lane;
+     * until it is open, requests fail with {@link PeerFailure#NOT_SENT}.
+     */
     void askInBulk(String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener);
 
-    /** Sends a message that expects no answer, best effort. False: it certainly never leaves this node. Any thread. */
+    /** Sends a one-way message, best effort. Returns false if the message will definitely not be sent. Thread-safe. */
     boolean tell(String storeId, PeerMessage.Builder message);
 
-    /** Why nothing may be coordinated here now: the clock is out of step with the majority's. Null while it may. Any thread. */
+    /**
+     * Returns the reason why this node must not coordinate requests (its clock is skewed or not yet compared), or null
+     * if it may. Thread-safe.
+     */
     default @Nullable String outOfStep() {
         return null;
     }
 
-    /** What the store sent could not be read, and counts as refused. Logged once for each link. Any thread. */
+    /**
+     * Reports a malformed message from a store, which the caller treats as a rejection. Logged once per link.
+     * Thread-safe.
+     */
     default void unreadable(String storeId, UnreadableException what) {}
 
-    /** Whether a frame of the store was heard within suspectAfter; true for the own store. Any thread. */
+    /**
+     * Returns true for the local store, and for a store from which a frame arrived within {@link
+     * PeerConfig#suspectAfter}. Thread-safe.
+     */
     boolean isUp(String storeId);
 
-    /** Whether the store serves clients, by its last heartbeat; one that is about to stop says that it does not. Any thread. */
+    /**
+     * Returns true if the store serves clients, according to its last heartbeat. A stopping node reports false.
+     * Thread-safe.
+     */
     default boolean isReady(String storeId) {
         return isUp(storeId);
     }
 
-    /** Whether messages can leave for the store now. A process that ended is noticed so long before it counts as down. Any thread. */
+    /**
+     * Returns true if a link to the store is open. This detects an exited process long before it is marked down.
+     * Thread-safe.
+     */
     default boolean isLinked(String storeId) {
         return true;
     }
 
-    /** Whether the store, which may be this one, refuses new values for lack of space, by its last heartbeat. Any thread. */
+    /**
+     * Returns true if the store's disk is full, according to its last heartbeat. Also works for the local store.
+     * Thread-safe.
+     */
     default boolean isDiskFull(String storeId) {
         return false;
     }
 
-    /** Where the store is reached now; empty while it is not linked. Any thread. */
+    /** Returns the store's current address, or an empty string if it is not linked. Thread-safe. */
     default String address(String storeId) {
         return "";
     }
 
     /**
-     * The newest ring epoch under which the store said that it held nothing of partitions that it had left, or had yet to begin to copy;
-     * 0 while it said none. Never goes back: a store that holds nothing of a partition gets nothing of it before the partition changes again.
-     * Any thread.
+     * Returns the newest ring epoch at which the store reported that it had no data left to drain, or 0 before its
+     * first report. Data to drain belongs to partitions that the store has left, or is joining but has not started to
+     * copy. The value never decreases, because a drained store receives no data for a partition until that partition
+     * changes again. Thread-safe.
      */
     long gaveUpTo(String storeId);
 
-    /** The newest protocol that the store and this node both speak; 0 while nothing is known of it. Any thread. */
+    /** Returns the newest protocol version that both sides support, or 0 if it is not known yet. Thread-safe. */
     int protocol(String storeId);
 
-    /** Whether the store refuses peers that speak only protocols before this one. Any thread. */
+    /** Returns true if the store's minimum protocol version is at least the given one. Thread-safe. */
     default boolean requires(int protocol, String storeId) {
         return false;
     }

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Links from their first moment to the judgement of their Hello: dialled with back-off or accepted, bounded in number and time. */
+/**
+ * Dials links (with backoff) and accepts them, and tracks each link until its Hello is validated. Limits the number and
+ * duration of handshakes.
+ */
 final class PendingLinks {
-    /** Links whose Hello has not been judged. */
+    /** Maximum number of concurrent handshakes. */
     static final int LIMIT = 256;
 
     private final PeerConfig config;
@@ -56,12 +59,12 @@ final class PendingLinks {
         });
     }
 
-    /** On a thread of the transport. */
+    /** Called on a transport thread. */
     Transport.Listener<PeerFrame> accepted(Transport.Link<PeerFrame> link) {
         Session session = newSession(null, "");
         wiring.loop().post(() -> {
             if (stopped || opening.size() >= LIMIT) {
-                link.close(stopped ? "shutting down" : "too many links wait for their Hello");
+                link.close(stopped ? "shutting down" : "too many handshakes in progress");
             } else if (!session.isClosed() && !session.isEstablished()) {
                 opening.add(session);
             }
@@ -80,7 +83,7 @@ final class PendingLinks {
                 wiring.clock().nanos());
     }
 
-    /** Its Hello was judged, or the link has ended. */
+    /** Stops tracking a link whose Hello was validated or that has closed. */
     void over(Session session) {
         opening.remove(session);
     }
@@ -89,7 +92,8 @@ final class PendingLinks {
         for (Session session : new ArrayList<>(opening)) {
             if (nowNanos - session.startedNanos > config.helloTimeout().toNanos()) {
                 opening.remove(session);
-                session.close("no Hello within " + config.helloTimeout().toMillis() + " ms");
+                session.close(
+                        "no Hello received within " + config.helloTimeout().toMillis() + " ms");
             }
         }
     }

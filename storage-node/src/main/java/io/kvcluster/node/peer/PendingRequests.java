@@ -13,9 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of one loop that wait for an answer; touched on that loop only. An id is the loop's number (8 bits), a number that grows (32)
- * and the slot (24): an answer finds its listener by two array reads, and an answer that comes too late finds a slot whose number has changed.
- * Deadlines are in a {@link DeadlineWheel}.
+ * The pending requests of one loop; accessed only on that loop. A request ID consists of the loop number (8 bits), a
+ * sequence number (32 bits) and a slot index (24 bits). A response finds its listener with two array reads, and a late
+ * response is detected by the slot's changed sequence number. Deadlines are kept in a {@link DeadlineWheel}.
  */
 final class PendingRequests {
     private static final int SLOT_BITS = 24;
@@ -51,7 +51,7 @@ final class PendingRequests {
         return loop;
     }
 
-    /** The number of the loop that chose the id. */
+    /** Returns the number of the loop that issued the ID. */
     static int loopNumberOf(long id) {
         return (int) (id >>> (NUMBER_BITS + SLOT_BITS));
     }
@@ -78,7 +78,10 @@ final class PendingRequests {
         wheel.add(ask);
     }
 
-    /** The listener hears it after {@code ask} has returned, so that the caller's own state is in order. */
+    /**
+     * Fails a request as not sent. The callback is posted, so that it never runs before {@link #ask} has returned to
+     * its caller.
+     */
     void refuse(AnswerListener listener) {
         counters.asksNotSent.increment();
         loop.post(() -> listener.failed(PeerFailure.NOT_SENT));
@@ -106,7 +109,9 @@ final class PendingRequests {
         ask.listener.heard(answer);
     }
 
-    /** Many requests may be refused before the ring is here: it is handed on once. */
+    /**
+     * Offers a ring from a rejection once per epoch, because many requests may be rejected before the ring is adopted.
+     */
     private void newerRing(Session from, RingTable ring) {
         RingTable ours = rings.table();
         if (ring.getEpoch() > newestEpoch && (ours == null || ring.getEpoch() > ours.getEpoch())) {
@@ -115,7 +120,7 @@ final class PendingRequests {
         }
     }
 
-    /** The link closed: the requests on it will not be answered. */
+    /** Fails all requests that are pending on a closed link. */
     void lost(Session session) {
         List<Ask> gone = new ArrayList<>();
         for (Ask ask : slots) {
@@ -132,7 +137,7 @@ final class PendingRequests {
         }
     }
 
-    /** Runs it when nothing waits for an answer on the link any more. */
+    /** Runs the callback when no request is pending on the link. */
     void whenAnswered(Session session, Runnable then) {
         for (Ask ask : slots) {
             if (ask != null && ask.session == session) {

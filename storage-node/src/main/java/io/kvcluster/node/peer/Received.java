@@ -10,18 +10,21 @@ import io.kvcluster.node.version.MalformedRecordException;
 import io.kvcluster.node.version.RecordCodec;
 
 /**
- * Reads the values in messages of other stores. A store may run another release, have bad memory or a bug, and must not bring down the nodes
- * that ask it: an answer that cannot be read counts as a refusal.
+ * Decodes values in messages from other stores. A peer with a different release, faulty memory or a bug must not crash
+ * this node, so a malformed response is treated as a rejection.
  */
 public final class Received {
     private Received() {}
 
-    /** The array of the message itself where the bytes fill one, as they do when they arrived: nobody changes either. */
+    /**
+     * Returns the bytes, without copying if they fill their backing array, as received bytes do. The caller must not
+     * modify the array.
+     */
     public static byte[] bytes(ByteString arrived) {
         return MessageBytes.of(arrived).whole();
     }
 
-    /** Made of the arrived bytes where they lie, so that they stay in memory for as long as the record. */
+    /** Decodes a record without copying. The record keeps the received buffer in memory. */
     public static KeyRecord record(ByteString arrived) throws UnreadableException {
         MessageBytes bytes = MessageBytes.of(arrived);
         return record(bytes.array(), bytes.start(), arrived.size());
@@ -35,7 +38,7 @@ public final class Received {
         try {
             return RecordCodec.decode(bytes, start, length);
         } catch (MalformedRecordException bad) {
-            throw new UnreadableException("a record of " + length + " bytes: " + bad.getMessage(), bad);
+            throw new UnreadableException("invalid record of " + length + " bytes: " + bad.getMessage(), bad);
         }
     }
 
@@ -43,7 +46,7 @@ public final class Received {
         try {
             return new Dot(dot.getHlc(), new Actor(dot.getStore(), dot.getIncarnation()));
         } catch (IllegalArgumentException bad) {
-            throw new UnreadableException("a dot: " + bad.getMessage(), bad);
+            throw new UnreadableException("invalid dot: " + bad.getMessage(), bad);
         }
     }
 
@@ -51,7 +54,7 @@ public final class Received {
         try {
             return Key.of(bytes(bytes));
         } catch (IllegalArgumentException bad) {
-            throw new UnreadableException("a key: " + bad.getMessage(), bad);
+            throw new UnreadableException("invalid key: " + bad.getMessage(), bad);
         }
     }
 }

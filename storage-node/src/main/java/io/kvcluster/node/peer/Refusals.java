@@ -11,11 +11,15 @@ import io.kvcluster.proto.peer.RingUpdate;
 import io.kvcluster.proto.ring.RingTable;
 import org.jspecify.annotations.Nullable;
 
-/** A refusal is a message with a status in its head, and with the newer ring when the request was made under one that is too old. */
+/**
+ * Builds and reads rejections. A rejection has a status in its header, and carries the newer ring if the request's
+ * epoch was too old.
+ */
 final class Refusals {
     private static final Failure FORWARD_SKEWED = Failure.newBuilder()
             .setReason(Reason.CLOCK_SKEW)
-            .setMessage("the clock of the node that was asked first is too far ahead of the replica's")
+            .setMessage(
+                    "the clock of the node that forwarded the request is too far ahead of the replica's clock; synchronize the clocks")
             .setNotApplied(true)
             .setRetryable(true)
             .build();
@@ -23,7 +27,7 @@ final class Refusals {
     private static final Failure FORWARD_TOO_LARGE = Failure.newBuilder()
             .setReason(Reason.INTERNAL)
             .setMessage(
-                    "the values of the key are larger than a message to the node that was asked first: ask a replica, which /mapping names")
+                    "the key's values are too large to forward between nodes; send the request directly to a replica (see /mapping)")
             .setNotApplied(true)
             .build();
 
@@ -37,17 +41,21 @@ final class Refusals {
 
     private Refusals() {}
 
-    /** For a request to or from a store that a forced recovery excluded. */
+    /** Rejects a request to or from a store that a forced recovery excluded. */
     static PeerMessage.Builder excluded(PeerMessage request, @Nullable RingTable ring) {
         return request.getBodyCase() == BodyCase.FORWARD_REQUEST
                 ? forward(request, FORWARD_EXCLUDED)
                 : of(request, PeerStatus.PEER_WRONG_EPOCH, ring);
     }
 
-    /** In the form of the request. @param newer the ring that its sender lacks */
+    /**
+     * Builds a rejection in the same message format as the request.
+     *
+     * @param newer the newer ring to attach, or null
+     */
     static PeerMessage.Builder of(PeerMessage request, PeerStatus why, @Nullable RingTable newer) {
         if (request.getBodyCase() == BodyCase.FORWARD_REQUEST) {
-            // By the clock alone: whatever else keeps a forwarded operation from its end is an outcome of it.
+            // Only clock skew gets here. Any other failure of a forwarded operation is returned as its outcome.
             return forward(request, FORWARD_SKEWED);
         }
         if (request.getDeadlineMillis() == 0) {
@@ -60,11 +68,12 @@ final class Refusals {
                 : refusal.setRingUpdate(RingUpdate.newBuilder().setRing(newer));
     }
 
-    /** In place of an answer that is larger than its receiver takes. */
+    /** Builds the rejection that replaces a response above the receiver's size limit. */
     static PeerMessage tooLarge(PeerMessage answer) {
         PeerMessage.Builder small = answer.hasForwardAnswer()
                 ? forward(answer, FORWARD_TOO_LARGE)
-                // Of a record. Every release knows this form, and earlier ones take smaller messages.
+                // The response held a record. Use the legacy format, because older releases have the smaller limit and
+                // all releases read it.
                 : PeerMessage.newBuilder()
                         .setId(answer.getId())
                         .setReadAnswer(ReadAnswer.newBuilder().setStatus(PeerStatus.PEER_FAILED));
@@ -77,12 +86,12 @@ final class Refusals {
                 .setForwardAnswer(ForwardAnswer.newBuilder().setFailure(why));
     }
 
-    /** Why the request was refused; OK for an answer. */
+    /** Returns the rejection status, or OK for a successful response. */
     static PeerStatus status(PeerMessage answer) {
         return answer.getRefusalValue() == 0 ? EarlierForm.status(answer) : answer.getRefusal();
     }
 
-    /** That came with a refusal; the default instance when there is none. */
+    /** Returns the ring attached to a rejection, or the default instance if there is none. */
     static RingTable newerRing(PeerMessage refusal) {
         return refusal.hasRingUpdate() ? refusal.getRingUpdate().getRing() : EarlierForm.newerRing(refusal);
     }

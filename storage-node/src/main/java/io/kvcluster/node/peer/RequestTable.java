@@ -14,28 +14,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which room serves which kind of request. The rooms fill the table before the first peer is heard.
+ * Routes peer requests to their handlers. All handlers must be registered before the first request arrives.
  *
- * <p>A request about a partition is served on the loop of that partition; those of one frame and loop go there in one task. A request that
- * was made under a newer ring than this node's waits there for that ring, within its deadline.
+ * <p>A partition request runs on the partition's loop. Requests from one frame for the same loop are posted as one
+ * task. If a request has a newer ring epoch than this node, it waits for that ring until its deadline.
  */
 public final class RequestTable implements PeerRequestHandler {
-    /** Between two looks whether the newer ring has come. */
+    /** Polling interval while a request waits for a newer ring. */
     private static final long RING_POLL_NANOS = 20_000_000;
 
-    /** Serves one kind of request. Must not block. */
+    /** Handles one request type. Must not block. */
     public interface Service {
-        /** @throws UnreadableException when the request makes no sense; it is refused then */
+        /** @throws UnreadableException if the request is malformed; the table then rejects it */
         void serve(PeerRequest request) throws UnreadableException;
     }
 
     /**
-     * What the table is joined to.
+     * The dependencies of the table.
      *
-     * @param rings the ring in use, null before the first; any thread
-     * @param partitions how many there are
+     * @param rings supplies the current ring, or null before the first; thread-safe
+     * @param partitions the number of partitions
      * @param loops partition p belongs to loop p mod size
-     * @param overloaded runs when requests were refused because a loop's mailbox was full; any thread
+     * @param overloaded runs, on any thread, when requests are rejected because a loop's mailbox is full
      */
     public record Setup(
             Supplier<@Nullable Ring> rings,
@@ -57,12 +57,12 @@ public final class RequestTable implements PeerRequestHandler {
         this.setup = setup;
     }
 
-    /** Requests of this kind are about one partition, and served on its loop. */
+    /** Registers a handler that runs on the loop of the request's partition. */
     public void onPartition(BodyCase kind, Service service) {
         ofPartitions.put(kind, service);
     }
 
-    /** Requests of this kind are served at once, on the transport's thread. */
+    /** Registers a handler that runs immediately on the transport thread. */
     public void onNode(BodyCase kind, Service service) {
         ofNode.put(kind, service);
     }

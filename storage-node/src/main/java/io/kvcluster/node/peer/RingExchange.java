@@ -3,9 +3,9 @@ package io.kvcluster.node.peer;
 import io.kvcluster.proto.ring.RingTable;
 import org.jspecify.annotations.Nullable;
 
-/** The ring in use, for peers with an older one, and the rings that peers send. */
+/** Supplies the current ring to the peer network, and receives the rings that peers send or report. */
 public interface RingExchange {
-    /** The ring in use, to send; null before the first. Any thread. */
+    /** Returns the current ring, or null before the first. Thread-safe. */
     @Nullable RingTable table();
 
     /** Whether a forced recovery excluded the peer or this store. The two then exchange only heartbeats and rings. Any thread. */
@@ -13,9 +13,11 @@ public interface RingExchange {
         return false;
     }
 
-    /** A peer sent its ring. Any thread; must not block. */
+    /** Called with a ring that a peer sent. Runs on any thread and must not block. */
     void offered(String fromStoreId, RingTable ring);
 
-    /** A peer named its ring, by heartbeat or Hello. On the peer loop; must not block. */
+    /**
+     * Called with the ring epoch and hash from a peer's Hello or heartbeat. Runs on the peer loop and must not block.
+     */
     void observed(String storeId, long epoch, String hash);
 }

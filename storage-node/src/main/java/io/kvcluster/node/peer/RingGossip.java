@@ -5,8 +5,9 @@ import io.kvcluster.proto.peer.RingUpdate;
 import io.kvcluster.proto.ring.RingTable;
 
 /**
- * Spreads the newest ring. Hellos and heartbeats name the sender's ring: a peer with an older one is sent ours, once for each ring and link;
- * a peer with a newer one gets a heartbeat at once, so that it sends its own. Peer loop only.
+ * Propagates the newest ring. Hellos and heartbeats carry the sender's ring epoch. A peer with an older ring is sent
+ * ours, once per ring and link. A peer with a newer ring is sent an immediate heartbeat, which makes it send its ring.
+ * Peer loop only.
  */
 final class RingGossip {
     private final PeerWiring wiring;
@@ -15,7 +16,7 @@ final class RingGossip {
         this.wiring = wiring;
     }
 
-    /** After the peer named its ring. */
+    /** Called after the peer has reported its ring epoch. */
     void exchange(Session session, Peer peer) {
         if (peer.ringEpoch > 0) {
             wiring.rings().observed(peer.storeId, peer.ringEpoch, peer.ringHash);

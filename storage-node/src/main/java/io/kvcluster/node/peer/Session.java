@@ -9,20 +9,20 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One link from its opening to its end. The transport's thread reads and writes frames here; the peer loop judges the Hello
- * and establishes it; any thread leaves messages in its outbox.
+ * The state of one link from open to close. The transport thread reads and writes frames, the peer loop validates the
+ * Hello and establishes the link, and any thread may queue messages.
  *
- * <p>The side that dialled says Hello as the link opens; the other answers with its own once it has accepted. Nothing else
- * travels before both: frames that overtake the peer loop's judgement wait here for it.
+ * <p>The dialling side sends its Hello when the link opens. The accepting side validates it and replies with its own.
+ * No other message is processed before that: frames that arrive during validation are buffered.
  */
 final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler.Responder {
-    /** Frames that may wait for the judgement of a Hello. */
+    /** Maximum number of frames buffered while the Hello is validated. */
     private static final int EARLY_FRAMES = 256;
 
     private static final long EARLY_BYTES = 32L * 1024 * 1024;
 
     final boolean dialled;
-    /** The store that was dialled; empty when the other side dialled. */
+    /** The store that was dialled; empty on an accepted link. */
     final String expectedStoreId;
 
     final long startedNanos;
@@ -42,13 +42,13 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
     /** Peer loop only. */
     private long establishedNanos;
 
-    /** Transport's thread only. */
+    /** Transport thread only. */
     private boolean heardHello;
 
     private final ArrayDeque<PeerFrame> early = new ArrayDeque<>();
     private long earlyBytes;
 
-    /** @param lane null when the other side dialled: its Hello names the lane */
+    /** @param lane null on an accepted link, whose lane is given by the peer's Hello */
     Session(Links links, Inbound inbound, Outbox outbox, @Nullable Lane lane, String expectedStoreId, long nowNanos) {
         this.links = links;
         this.inbound = inbound;
@@ -65,7 +65,7 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
         return peer != null;
     }
 
-    /** Only of an established one. */
+    /** Returns the peer's store ID. Valid only after the link is established. */
     String storeId() {
         Peer other = peer;
         return other == null ? expectedStoreId : other.storeId;
@@ -75,7 +75,7 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
         return closed;
     }
 
-    /** Gives a request the form that the other side reads. */
+    /** Converts a request to the legacy format if the peer requires it. */
     void adapt(PeerMessage.Builder request) {
         if (headsInBodies) {
             EarlierForm.fill(request);
@@ -99,12 +99,13 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
         Outgoing message = new Outgoing(answer.build());
         Peer asker = peer;
         if (asker != null && message.bytes > asker.messageBytes()) {
-            message = new Outgoing(Refusals.tooLarge(message.message)); // the link would end, and all that waits on it
+            // Otherwise the peer would close the link and fail all its pending requests.
+            message = new Outgoing(Refusals.tooLarge(message.message));
         }
         if (outbox.offerAnswer(message)) {
             wake();
         } else {
-            close("it does not take its answers");
+            close("response queue is full: the peer is not reading responses");
         }
     }
 
@@ -132,12 +133,12 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
 
     // --- peer loop
 
-    /** @param connecting returned by {@code connect}; not open yet */
+    /** @param connecting the link returned by {@link Transport#connect}, not yet open */
     void connecting(Transport.Link<PeerFrame> connecting) {
         link = connecting;
     }
 
-    /** The Hello was accepted: frames flow from now on, first of all our Hello when they dialled. */
+    /** Starts sending frames after the peer's Hello was accepted. On an accepted link, the first frame is our Hello. */
     void establish(Peer established, Lane theirs, int bytes, long nowNanos) {
         establishedNanos = nowNanos;
         lane = theirs;
@@ -148,7 +149,7 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
         sayAgain();
     }
 
-    /** Says Hello again on an established link, because what it says has changed. */
+    /** Sends a new Hello on an established link, because its content has changed. */
     void helloAgain() {
         helloDue = true;
         sayAgain();
@@ -161,7 +162,7 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
         }
     }
 
-    /** Only of an established one. */
+    /** Valid only after the link is established. */
     long establishedNanos() {
         return establishedNanos;
     }
@@ -181,7 +182,7 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
         return opened == null ? "" : opened.remoteAddress();
     }
 
-    // --- the transport's thread
+    // --- transport thread
 
     @Override
     public void opened(Transport.Link<PeerFrame> opened) {
@@ -206,11 +207,11 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
         } else if (early.size() < EARLY_FRAMES && earlyBytes < EARLY_BYTES) {
             keep(frame);
         } else {
-            close("it sends before Hello was answered");
+            close("too many frames received before the handshake completed");
         }
     }
 
-    /** Until the Hello is judged. */
+    /** Buffers a frame until the Hello has been validated. */
     private void keep(PeerFrame frame) {
         earlyBytes += frame.getSerializedSize();
         early.add(frame);
@@ -218,7 +219,7 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
 
     private void firstFrame(PeerFrame frame) {
         if (!frame.hasHello()) {
-            close("the first frame was no Hello");
+            close("the first frame has no Hello");
             return;
         }
         heardHello = true;
@@ -228,7 +229,7 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
             return;
         }
         if (frame.getMessagesCount() > 0) {
-            // Requests that came with the Hello wait until it is judged, like all early frames.
+            // Messages in the Hello's frame also wait for validation.
             keep(frame.toBuilder().clearHello().build());
         }
         Hello hello = frame.getHello();
@@ -254,13 +255,13 @@ final class Session implements Transport.Listener<PeerFrame>, PeerRequestHandler
         }
         do {
             while (true) {
-                // Not ready: stay awake, the transport calls again.
+                // Leave the outbox awake: the transport calls ready() again.
                 if (!open.isReady()) {
                     return;
                 }
                 PeerFrame.Builder frame = PeerFrame.newBuilder();
                 if (helloDue) {
-                    // Alone: earlier releases ignore messages in the frame of the first Hello.
+                    // Send the Hello in its own frame: older releases ignore messages in the frame of the first Hello.
                     helloDue = false;
                     frame.setHello(links.hello(this));
                 } else if (!outbox.fill(frame, frameBytes)) {

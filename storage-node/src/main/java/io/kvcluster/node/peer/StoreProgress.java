@@ -3,9 +3,11 @@ package io.kvcluster.node.peer;
 import io.kvcluster.node.peer.Handshake.Known;
 
 /**
- * The greatest incarnation and durable LSN that a store has told, and those of a moment before. The store's first link must begin with at
- * least the greatest values ever told: with less it is a restored volume. While a link is open, a Hello or heartbeat on another one may have
- * been queued before the newest value was heard: it may be older by as much as a handshake may take. Peer loop only.
+ * Tracks the highest incarnation and durable LSN that a store has reported, to detect restored volumes.
+ *
+ * <p>A store without an open link must report at least the highest values seen so far. While a link is open, a Hello or
+ * heartbeat on another link may have been queued before the newest report, so its LSN may be stale by up to the
+ * handshake timeout. Peer loop only.
  */
 final class StoreProgress {
     private final long handshakeNanos;
@@ -14,7 +16,7 @@ final class StoreProgress {
     private long latelySinceNanos;
     private long before;
 
-    /** @param handshakeNanos the greatest age of a value that is judged */
+    /** @param handshakeNanos the maximum age of a report when it is validated */
     StoreProgress(long handshakeNanos, long nowNanos) {
         this.handshakeNanos = handshakeNanos;
         this.latelySinceNanos = nowNanos;
@@ -29,7 +31,11 @@ final class StoreProgress {
         most = most.plus(incarnation, durableLsn);
     }
 
-    /** The least that the store must tell now. @param linked another link with it is open */
+    /**
+     * Returns the lowest values that the store may report now.
+     *
+     * @param linked whether another link to the store is open
+     */
     Known least(boolean linked, long nowNanos) {
         age(nowNanos);
         return linked ? new Known(most.incarnation(), before) : most;

@@ -4,7 +4,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
 
-/** A link to an address that cannot be dialled: its listener hears the reason, as with any link that does not open. */
+/** A link to a malformed address. It reports the reason through {@code closed}, like any link that fails to open. */
 final class UnreachableLink extends GrpcLink {
     private final String address;
 

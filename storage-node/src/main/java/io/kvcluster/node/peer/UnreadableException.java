@@ -1,6 +1,6 @@
 package io.kvcluster.node.peer;
 
-/** Bytes of another store that are no value. Checked, so that each reader decides what follows. */
+/** Thrown when data from another store cannot be decoded. Checked, so that each caller must decide how to continue. */
 public final class UnreadableException extends Exception {
     private static final long serialVersionUID = 1L;
 

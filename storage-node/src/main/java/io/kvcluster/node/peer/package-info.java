@@ -1,17 +1,23 @@
 /**
- * Node to node. Two ordered links per pair of stores (foreground and bulk lane) carry batches of messages: whatever
- * waits for a peer leaves in one frame when its link is ready. Whichever side connected first serves both directions.
- * Requests carry the number of the loop that asked, so that answers are heard by their asker without shared tables.
+ * Node-to-node communication: links, request routing, heartbeats and ring gossip.
  *
- * <p>A new request between nodes:
+ * <p>Each pair of stores has up to two ordered, bidirectional links, one for the foreground lane and one for the bulk
+ * lane. Either side can open a link. Messages queued for a peer are batched into one frame when the link is ready.
+ * {@link io.kvcluster.node.peer.PeerNetwork} is the entry point; other packages use it through {@link
+ * io.kvcluster.node.peer.Peers}.
  *
+ * <p>Threading: the peer loop owns link state, handshakes and failure detection. Transport threads read and write
+ * frames. Each core loop owns its pending requests. A request ID contains the number of the sending loop, so responses
+ * reach that loop without a shared table.
+ *
+ * <p>To add a request type:
  * <ol>
- *   <li>Its request and its answer are kinds of {@code PeerMessage}. Partition, epoch and deadline are in the head of the
- *       message. A request has an odd number, and its answer the next one.
- *   <li>The room that serves it enters it into the {@link io.kvcluster.node.peer.RequestTable}, and answers or refuses a
- *       {@link io.kvcluster.node.peer.PeerRequest}.
- *   <li>The room that sends it uses {@link io.kvcluster.node.peer.Peers#ask}. A node of an earlier release does not answer: ask only when
- *       {@link io.kvcluster.node.peer.Peers#protocol} says that the peer knows the request.
+ * <li>Add the request and its response as body fields of {@code PeerMessage}. The request must have an odd field
+ * number, and its response the next number. Partition, epoch and deadline are in the message header.
+ * <li>Register a handler in the {@link io.kvcluster.node.peer.RequestTable}. The handler must respond to or reject each
+ * {@link io.kvcluster.node.peer.PeerRequest}.
+ * <li>Send the request with {@link io.kvcluster.node.peer.Peers#ask}. Older releases do not respond to unknown
+ * requests, so check {@link io.kvcluster.node.peer.Peers#protocol} first.
  * </ol>
  */
 @NullMarked

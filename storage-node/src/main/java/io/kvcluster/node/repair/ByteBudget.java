@@ -1,6 +1,9 @@
 package io.kvcluster.node.repair;
 
-/** So many bytes a second: what was moved is paid for afterwards, and a tenth of a second is lent. One owner. */
+/**
+ * Limits throughput in bytes per second. Bytes are charged after the transfer, and a burst of 100 ms is allowed. Not
+ * thread-safe.
+ */
 final class ByteBudget {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final long LENT_NANOS = NANOS_PER_SECOND / 10;
@@ -17,7 +20,7 @@ final class ByteBudget {
         paidUntilNanos = Math.max(paidUntilNanos, nowNanos) + bytes * NANOS_PER_SECOND / bytesPerSecond;
     }
 
-    /** How long to wait before more; 0 for not at all. */
+    /** Returns the delay before the next transfer, or 0 if there is none. */
     long waitNanos(long nowNanos) {
         return Math.max(0, paidUntilNanos - nowNanos - LENT_NANOS);
     }

@@ -1,33 +1,39 @@
 package io.kvcluster.node.repair;
 
-/** What this store's copy of one partition is, by the ring that was followed last and by what the disk holds. */
+/** The state of the local replica of one partition, derived from the last applied ring and the data on disk. */
 sealed interface CopyState {
-    /** The ring lets this store hold the partition: it takes writes, and exchanges. */
+    /** The ring assigns the partition to this store. The replica accepts writes and takes part in repair sessions. */
     sealed interface Held extends CopyState {
-        /** Of the partition in that ring. What exchanges showed under another one does not count. */
+        /**
+         * Returns the epoch of the partition's last change in that ring. Session results from another epoch do not
+         * count.
+         */
         long changedEpoch();
     }
 
-    /** It answers. */
+    /** The replica serves reads. */
     record Trusted(long changedEpoch) implements Held {}
 
-    /** It may lack anything, and answers nothing until exchanges have healed it. */
+    /** The replica may be missing any data, and serves no reads until it has been repaired. */
     record Suspect(long changedEpoch) implements Held {}
 
-    /** Exchanges have healed it. That is on its way to the disk; until it is there, the store still names the partition suspect. */
+    /** The replica has been repaired, but the store keeps marking it suspect until that result is durable. */
     record Healed(long changedEpoch) implements Held {}
 
-    /** Records are here that the ring says are no longer, or not yet, to be here: they are handed over, then dropped. */
+    /**
+     * The store has records of a partition that it has left, or old records of a partition that it is joining. They are
+     * drained and then deleted.
+     */
     record Outdated() implements CopyState {}
 
     /**
-     * The ring does not let this store hold the partition, and the index shows nothing of it.
+     * The ring does not assign the partition to this store, and the index has none of its keys.
      *
-     * @param emptyUnder the partition's changedEpoch for which nothing was on its way to the disk either; 0 for none
+     * @param emptyUnder the partition's change epoch at which there were also no pending writes; 0 if not yet confirmed
      */
     record Absent(long emptyUnder) implements CopyState {}
 
-    /** The same copy under a ring that changed the partition, and lets this store hold it. */
+    /** Returns the state after a ring that changes the partition and assigns it to this store. */
     default Held under(long changedEpoch) {
         return switch (this) {
             case Suspect _ -> new Suspect(changedEpoch);

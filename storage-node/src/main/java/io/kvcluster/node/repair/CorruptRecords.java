@@ -16,12 +16,13 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fetches one record whose bytes went bad from the other replicas, one after the other, until all that it said is written again.
+ * Restores one corrupt record by reading the key from the other replicas in turn, until all its versions are recovered.
  *
- * <p>What none of them holds is given up, and told as a possible loss: else no replica could ever exchange with this one again.
- * Only when every one of them told all it has, under one ring, after it promised to take no client's write as old as that any
- * more: so nothing that is acknowledged meanwhile counts on this copy. On a copy that is to be given up nothing counts at all: there
- * it is enough that every one told; else a store with a bad spot on its disk could never leave.
+ * <p>Versions that no replica has are discarded and reported as a possible loss; otherwise no repair session with this
+ * replica could ever complete. This requires a complete response from every other replica under the same ring, after
+ * each has promised to reject client writes that old. Thus no concurrently acknowledged write depends on this replica.
+ * No write depends on a draining replica, so there the responses suffice; otherwise a store with a bad sector could
+ * never leave.
  */
 final class CorruptRecords {
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -70,7 +71,7 @@ final class CorruptRecords {
                 store,
                 side.partition(),
                 PeerMessage.newBuilder().setReadRequest(request),
-                Integer.MAX_VALUE, // its size is not known
+                Integer.MAX_VALUE, // size unknown
                 message -> fetched(store, message.getReadAnswer()),
                 why -> {
                     allTold = false;
@@ -134,13 +135,16 @@ final class CorruptRecords {
         }
     }
 
-    /** It stays known as bad, and is asked for again. */
+    /** Leaves the record marked as corrupt and schedules a retry. */
     private void again() {
         side.loop().after(AGAIN_NANOS, () -> side.corrupt().giveBack(key));
         done.run();
     }
 
-    /** One that joins lost nothing: it says what it has so far, though it doubts its copy until it exchanged with this replica too. */
+    /**
+     * A joining replica has lost nothing, so it may return the data it has, although it stays suspect until it has also
+     * completed a session with this replica.
+     */
     private boolean joins(String store) {
         Ring ring = queries.ring();
         return ring != null && ring.joins(side.partition(), store);

@@ -24,24 +24,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One exchange of one partition with one other replica, driven from here. On the partition's loop.
- *
+ * The initiator's side of an anti-entropy repair session with one other replica of a partition. Runs on the partition's
+ * loop.
  * <ol>
- *   <li>Both promise what the exchange will cover, and tell their roots.
- *   <li>Down the tree: the children of the nodes that differ, until the leaves that differ are known.
- *   <li>Page by page in key order: the keys of those leaves on both sides; those whose digests differ are given or taken.
- *   <li>Done is told; then both sides count the exchange.
+ * <li>Both sides promise the timestamp that the session will cover, and the Merkle roots are compared.
+ * <li>The initiator descends the tree to find the differing leaves.
+ * <li>Both sides list the keys under those leaves, page by page in key order. Records with different digests are pushed
+ * or pulled.
+ * <li>The initiator sends a completion message, and both sides record the session.
  * </ol>
  */
 final class Exchange {
-    /** How it ended. */
+    /** The result of a session. */
     sealed interface End {
         /**
-         * @param covered everything at or below it that either held, both hold
-         * @param counts for the watermark: no other store had anything to hand over when it began
-         * @param repairedUpTo of the other side when it began
-         * @param applied index up to which the other side had the entries of the partition's group when it began
-         * @param peerLacksEntries the other side may not have applied the Raft entries from before the partition's move
+         * The session completed.
+         *
+         * @param covered HLC timestamp up to which both replicas now have all data that either had
+         * @param counts whether the session counts towards the watermark, which requires that no other store had data
+         *     to drain when it started
+         * @param repairedUpTo the peer's watermark at the start
+         * @param applied the peer's applied Raft index at the start
+         * @param peerLacksEntries whether the peer may not have applied the Raft entries from before the partition's
+         *     move
          */
         record Complete(
                 long covered,
@@ -53,13 +58,16 @@ final class Exchange {
                 boolean peerLacksEntries)
                 implements End {}
 
-        /** The other replica is in another exchange of the partition: the same records would travel twice. */
+        /** The peer is in another session for this partition. Running both would transfer the same records twice. */
         record Busy() implements End {}
 
         record Failed(String why) implements End {}
     }
 
-    /** Own keys of a page: where the other side has few in a long range, ours would be without bound. */
+    /**
+     * Limit on local keys per page. A peer with few keys returns a page with a wide range, which could match any number
+     * of local keys.
+     */
     private static final int PAGE_KEYS = 4_096;
 
     private static final int OPENINGS = 40;
@@ -112,12 +120,12 @@ final class Exchange {
         return pair.storeId;
     }
 
-    /** Nothing has been compared yet. */
+    /** Returns true while the session waits for the peer's first response. */
     boolean opening() {
         return opening;
     }
 
-    /** The other side begins one of the same pair: theirs goes on. */
+    /** Ends this session in favour of the one that the peer started concurrently. */
     void giveWay() {
         if (!ended) {
             ended = true;
@@ -140,7 +148,7 @@ final class Exchange {
 
     private void open() {
         if (ended || ringChanged()) {
-            return; // a store that has left meanwhile must not seem to exchange
+            return; // A store that has left the partition must not open a session.
         }
         ExchangeRequest.Builder request = ExchangeRequest.newBuilder()
                 .setSuspect(suspect)
@@ -162,9 +170,9 @@ final class Exchange {
             ended = true;
             done.accept(new End.Busy());
         } else if (why == PeerFailure.NOT_SENT && ++openings < OPENINGS) {
-            side.loop().after(OPENING_NANOS, this::open); // the bulk lane is opened by the first need of it
+            side.loop().after(OPENING_NANOS, this::open); // The first request only opens the bulk lane.
         } else {
-            fail("no answer: " + why);
+            fail("request failed: " + why);
         }
     }
 
@@ -179,13 +187,13 @@ final class Exchange {
         opening = false;
         pair.promised = Math.max(pair.promised, answer.getCovered());
         if (answer.getLeaves() != side.tree().leaves()) {
-            fail("its tree has " + answer.getLeaves() + " leaves, ours "
+            fail("the peer's Merkle tree has " + answer.getLeaves() + " leaves, but the local tree has "
                     + side.tree().leaves());
             return;
         }
         if (partition.watermark().passedBy(answer.getRepairedUpTo())) {
             partition.passed(answer.getRepairedUpTo(), pair.storeId);
-            fail("its watermark passed this replica");
+            fail("the peer's watermark is ahead of this replica, which must be copied again");
             return;
         }
         theirs = answer;
@@ -197,7 +205,7 @@ final class Exchange {
         }
     }
 
-    // --- 2. down the tree
+    // --- 2. tree descent
 
     private void descend() {
         new TreeDescent(this, side, suspect, theirs.getKeys()).start(differing -> {
@@ -224,31 +232,34 @@ final class Exchange {
             pause(answer.getPauseMillis());
             ByteString upTo = answer.getUpTo();
             if (upTo.size() > Limits.KEY_BYTES || !wellFormed(answer.getKeysList())) {
-                fail("its list has keys that are none");
+                fail("the peer's key list contains an invalid key");
                 return;
             }
             Optional<Key> end = upTo.isEmpty() ? Optional.empty() : Optional.of(Key.of(upTo.toByteArray()));
             if (end.isPresent() && after.isPresent() && end.get().compareTo(after.get()) <= 0) {
-                fail("its page ends before it begins");
+                fail("the peer's page ends before its start key");
                 return;
             }
             ownPage(after, end, new ArrayList<>(), answer.getKeysList());
         });
     }
 
-    /** What a suspect replica lost is restored from tombstones too; among others, covered ones may be collected on one side already. */
+    /**
+     * Returns the timestamp up to which tombstones are left out of the comparison, because one side may already have
+     * collected them. Returns 0 if a side is suspect, because it needs the tombstones too.
+     */
     private long collectedUpTo() {
         return suspect || theirs.getSuspect() ? 0 : Math.max(side.repairedUpTo(), theirs.getRepairedUpTo());
     }
 
-    /** The own keys of the range that their page covers, a slice per turn. */
+    /** Lists the local keys in the range of the peer's page, one slice per loop task. */
     private void ownPage(Optional<Key> from, Optional<Key> end, List<Entry> ours, List<KeyDigest> listed) {
         if (ended) {
             return;
         }
         if (!(side.list(from, nodes, config.sliceRows(), Integer.MAX_VALUE, collectedUpTo())
                 instanceof Listing.Page page)) {
-            fail("the own index is being rebuilt");
+            fail("the local index is being rebuilt");
             return;
         }
         for (Entry entry : page.entries()) {
@@ -305,7 +316,7 @@ final class Exchange {
             return;
         }
         if (!repairs.isComplete()) {
-            fail("a full disk refused records");
+            fail("records were rejected because a disk is full");
             return;
         }
         if (repairs.unreadable() > 0 || repairs.damagedThere()) {
@@ -322,7 +333,7 @@ final class Exchange {
                 .build();
         ask(PeerMessage.newBuilder().setExchangeDone(request), message -> {
             if (side.life() != life || side.suspect() != suspect) {
-                fail("this replica lost records meanwhile");
+                fail("the local replica lost records during the session");
                 return;
             }
             if (ringChanged()) {
@@ -336,25 +347,29 @@ final class Exchange {
         });
     }
 
-    /** What both know of each other may be of another copy then; and only what was told under a ring of the move proves one. */
+    /**
+     * Fails the session if the partition has changed. The state seen so far may then describe a different replica, and
+     * only a session under a ring of the move proves that a new replica is complete.
+     */
     private boolean ringChanged() {
         boolean changed = partition.changedEpochNow() != changedEpoch;
         if (changed) {
-            fail("the ring changed meanwhile");
+            fail("the ring changed during the session");
         }
         return changed;
     }
 
     /**
-     * This side, which is suspect, has all that the other holds, but could not give a record that it cannot read: that ends no doubt but
-     * its own. Nothing is covered by it. A record that no other replica has is given up only by a replica that is not suspect.
+     * Completes the session of a suspect replica that skipped corrupt records. If the local replica could not push a
+     * record, it still has all of the peer's data, so the session counts towards its own repair but covers no
+     * timestamp. Only a replica that is not suspect may discard a record that no other replica has.
      *
-     * <p>A peer that could not read one of its own records counts as suspect: this side has met it, but lacks something that it held. Failing
-     * instead would deadlock, because that peer discards the record only after this side has stopped being suspect.
+     * <p>A peer that could not read one of its own records counts as suspect, because this side lacks some of its data.
+     * Failing instead would deadlock: that peer discards the record only after this side has stopped being suspect.
      */
     private void tookAll() {
         if (side.life() != life || side.suspect() != suspect) {
-            fail("this replica lost records meanwhile");
+            fail("the local replica lost records during the session");
             return;
         }
         ended = true;
@@ -372,7 +387,7 @@ final class Exchange {
                 theirs.getLacksEntries()));
     }
 
-    // --- queries, also by the descent
+    // --- requests, also used by the tree descent
 
     void ask(PeerMessage.Builder question, Consumer<PeerMessage> then) {
         queries.whenAffordable(notBeforeNanos, () -> {
@@ -389,11 +404,11 @@ final class Exchange {
                             then.accept(message);
                         }
                     },
-                    why -> fail("no answer: " + why));
+                    why -> fail("request failed: " + why));
         });
     }
 
-    /** The other store wants so much time before the next question. */
+    /** Delays the next request by the time that the peer requested. */
     void pause(int millis) {
         notBeforeNanos = queries.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     }

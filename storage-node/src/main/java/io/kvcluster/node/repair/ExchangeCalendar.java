@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When one partition's copy exchanges with each of the other replicas, and the one exchange at a time that it takes part in. On the
- * partition's loop.
+ * Schedules the repair sessions of one replica with each other replica, and allows only one session at a time. Runs on
+ * the partition's loop.
  */
 final class ExchangeCalendar {
     private static final long BUSY_MILLIS = 100;
@@ -25,15 +25,15 @@ final class ExchangeCalendar {
     private String lentTo = "";
     private long lentUntilNanos;
 
-    /** @param firstDueNanos when the first exchanges after the start are due */
+    /** @param firstDueNanos due time of the first sessions after startup */
     ExchangeCalendar(RepairSetup setup, long firstDueNanos) {
         this.setup = setup;
         this.firstDueNanos = firstDueNanos;
     }
 
-    // --- the other replicas
+    // --- replica pairs
 
-    /** Keeps a pair with each of these stores but the own one, and with no other. */
+    /** Updates the pairs to match the given replicas, excluding the local store. */
     void follow(List<Member> replicas) {
         pairs.keySet()
                 .removeIf(store -> replicas.stream()
@@ -57,9 +57,12 @@ final class ExchangeCalendar {
         return pairs.get(storeId);
     }
 
-    // --- when
+    // --- scheduling
 
-    /** They may differ: an exchange is due, as soon as failed tries allow. */
+    /**
+     * Records that the replicas may differ. A session is due immediately, unless the pair is backing off after a
+     * failure.
+     */
     void markDirty(Pair pair) {
         pair.dirty = true;
         if (pair.backoffNanos == 0) {
@@ -67,7 +70,7 @@ final class ExchangeCalendar {
         }
     }
 
-    /** As {@link #markDirty}, and before all others that are due. */
+    /** Like {@link #markDirty}, and gives the session priority over all others. */
     void markFirst(Pair pair) {
         pair.first = true;
         markDirty(pair);
@@ -77,13 +80,16 @@ final class ExchangeCalendar {
         pairs.values().forEach(this::markDirty);
     }
 
-    /** At once, whatever failed before. */
+    /** Makes all sessions due immediately and resets their backoff. */
     void markAllDueNow() {
         pairs.values().forEach(pair -> pair.backoffNanos = 0);
         markAllDirty();
     }
 
-    /** Of the pairs whose exchange is due, and whose store can be reached, one that comes first, else the one that is due the longest; null for none. */
+    /**
+     * Returns the next due pair with a reachable peer: a priority pair if there is one, otherwise the most overdue.
+     * Returns null if none is due.
+     */
     @Nullable Pair due(Predicate<String> reachable) {
         long now = setup.clock().nanos();
         Pair longest = null;
@@ -99,7 +105,10 @@ final class ExchangeCalendar {
         return longest;
     }
 
-    /** An exchange ended whole. The next follows after the interval, or at once when they differ again. */
+    /**
+     * Records a completed session. The next is due after the interval, or immediately if the pair has become dirty
+     * again.
+     */
     void ended(Pair pair) {
         pair.first = false;
         pair.backoffNanos = 0;
@@ -107,7 +116,7 @@ final class ExchangeCalendar {
                 + (pair.dirty ? 0 : setup.config().interval().toNanos());
     }
 
-    /** As {@link #ended}, of one that the other replica drove. */
+    /** Like {@link #ended}, for a session that the peer initiated. */
     void endedByPeer(Pair pair) {
         if (!pair.dirty) {
             pair.dueNanos = setup.clock().nanos() + setup.config().interval().toNanos();
@@ -122,7 +131,7 @@ final class ExchangeCalendar {
         pair.dueNanos = setup.clock().nanos() + pair.backoffNanos;
     }
 
-    /** Tried again soon, at another moment than others that found the same. */
+    /** Schedules an early retry, with jitter so that competing replicas do not collide again. */
     void busy(Pair pair) {
         pair.dirty = true;
         long spread = Math.floorMod(
@@ -130,27 +139,27 @@ final class ExchangeCalendar {
         pair.dueNanos = setup.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(BUSY_MILLIS + spread);
     }
 
-    // --- one exchange at a time
+    // --- one session at a time
 
-    /** This side drives it now; null: it has ended. */
+    /** Sets the locally initiated session, or null when it has ended. */
     void drives(@Nullable Exchange exchange) {
         driven = exchange;
     }
 
-    /** The store with which this side drives an exchange; empty for none. */
+    /** Returns the peer of the locally initiated session, or an empty string if there is none. */
     String drivenWith() {
         Exchange own = driven;
         return own == null ? "" : own.peer();
     }
 
-    /** In an exchange that another replica drives. */
+    /** Returns true while the replica is reserved for a session that a peer initiated. */
     boolean lent() {
         return !lentTo.isEmpty() && lentUntilNanos - setup.clock().nanos() > 0;
     }
 
     /**
-     * The store begins an exchange here. False when another exchange of the partition is under way. Of two replicas that begin with each
-     * other, the one of the smaller storeId goes on.
+     * Reserves the replica for a session initiated by the given store. Returns false if another session is running. If
+     * two replicas open sessions with each other simultaneously, the smaller store ID wins.
      */
     boolean lend(String storeId) {
         if (lent() && !lentTo.equals(storeId)) {
@@ -170,8 +179,8 @@ final class ExchangeCalendar {
     }
 
     /**
-     * The store asked for more in an exchange that it began. One that only hands over asks the same, and keeps no other from exchanging:
-     * what it has to give may wait for just that exchange.
+     * Extends the reservation when its holder sends another request. A draining store sends the same requests but must
+     * not extend it: its drain may depend on the very session that it would block.
      */
     void goesOn(String storeId) {
         if (lentTo.equals(storeId) && lent() && pairs.containsKey(storeId)) {
@@ -189,7 +198,10 @@ final class ExchangeCalendar {
         }
     }
 
-    /** The ring changed the partition: the store that drives an exchange here gives it up too, and may ask the same to hand over. */
+    /**
+     * Clears the reservation after a ring change. The initiator abandons its session too, and may now send the same
+     * requests to drain.
+     */
     void giveBack() {
         lentTo = "";
     }

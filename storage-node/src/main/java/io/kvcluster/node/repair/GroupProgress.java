@@ -1,17 +1,26 @@
 package io.kvcluster.node.repair;
 
-/** How far the partitions' Raft groups have come: a replica that lacks more entries than its group keeps gets records by an exchange. */
+/**
+ * Connects repair to the Raft groups. A Raft replica that is behind the retained log gets its state transfer through a
+ * repair session. All methods are called on the partition's loop.
+ */
 public interface GroupProgress {
-    /** Index up to which the copy here has the entries of the partition's group. On the partition's loop. */
+    /** Returns the applied Raft index of the local replica. */
     long applied(int partition);
 
-    /** Whether the records here may lack a write that the group committed before the partition changed at this epoch. On the partition's loop. */
+    /**
+     * Returns true if the local records may lack a write that the Raft group committed before the partition changed at
+     * the given epoch.
+     */
     boolean lacksEntriesBefore(int partition, long changedEpoch);
 
-    /** The copy here has all that another replica held when it had applied entries up to this index. On the partition's loop. */
+    /** Reports that the local replica has all data that another replica had at the given applied index. */
     void exchanged(int partition, long itsApplied);
 
-    /** False while the partition is damaged and its group has not recorded that yet: the suspicion must stay. On the partition's loop. */
+    /**
+     * Returns false while the partition is damaged and its Raft group has not recorded that yet. The replica must stay
+     * suspect until then.
+     */
     boolean hasRecordedDamage(int partition);
 
     GroupProgress NONE = new GroupProgress() {

@@ -25,17 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of a copy that this store may not keep: it left the partition, or it joins it and has an older copy. On the partition's
- * loop.
- *
+ * Drains and deletes a replica that this store may not keep, because it left the partition or is joining it with old
+ * data. Runs on the partition's loop.
  * <ol>
- *   <li>Whatever is held goes to as many replicas as a write needs, one after the other: they may lack what was acknowledged by few.
- *       They are asked for digests, so that only what they lack travels; what their watermark covers they refuse as covered.
- *   <li>It is dropped, only while this store's own ring still says so.
- *   <li>A store that joins begins its copy.
+ * <li>The data is pushed to the current replicas in turn, and must reach at least a write quorum: they may lack writes
+ * that few replicas acknowledged. Digests are compared first, so only differing records are sent. Receivers discard
+ * versions that their watermark covers.
+ * <li>The local data is deleted, if this store's current ring still requires it.
+ * <li>A joining store starts copying the partition.
  * </ol>
  *
- * Ended half-way it begins again: what was given is equal by then.
+ * <p>An interrupted drain restarts from the beginning and finds the records already sent equal.
  */
 final class HandOver {
     private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
@@ -51,7 +51,7 @@ final class HandOver {
     private int given;
     private int needed;
 
-    /** @param done hears whether it came to its end */
+    /** @param done receives true if the drain completed */
     HandOver(RepairSetup setup, RepairSide side, RepairQueries queries, RepairEvents events, Consumer<Boolean> done) {
         this.setup = setup;
         this.side = side;
@@ -91,7 +91,7 @@ final class HandOver {
                 || (ring.joins(partition, setup.storeId()) && side.copyBegun() != ring.copyEpoch(partition));
     }
 
-    // --- 1. give
+    // --- 1. push
 
     private void nextReceiver() {
         if (next < receivers.size()) {
@@ -113,7 +113,7 @@ final class HandOver {
         });
     }
 
-    /** Collects their digests of the range that our page covers. */
+    /** Fetches the receiver's digests for the key range of the local page. */
     private void theirs(String receiver, Optional<Key> after, Listing.Page ours, Map<Key, Long> digests) {
         BucketRequest.Builder request =
                 BucketRequest.newBuilder().setLevel(0).setNodes(UnsafeByteOperations.unsafeWrap(EVERYTHING));
@@ -180,7 +180,7 @@ final class HandOver {
                 why -> nextReceiver());
     }
 
-    // --- 2. drop, 3. begin
+    // --- 2. delete, 3. start copying
 
     private void drop() {
         Ring ring = setup.rings().get();

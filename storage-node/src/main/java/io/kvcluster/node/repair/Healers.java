@@ -8,16 +8,19 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * With how many other replicas a suspect one, or one that joins, must exchange before it may answer: {@code max(R, N−W+1)}, the
- * largest over the levels whose R + W > N. With N−W+1 of them one holds every write that was acknowledged, with R one holds
- * everything that a read returned. Level all asks for no more: a write at it is on every other replica, and a value that only this
- * one held when a read returned it is lost whomever one asks. While the partition moves they are those of the old set, which holds
- * everything until the move is done. Pure.
+ * The replicas with which a suspect or joining replica must complete repair sessions before it serves reads. Has no
+ * side effects.
  *
- * @param old the replicas but this store, and but those whose disk is gone
- * @param needed so many of them; with fewer survivors all, and what only the lost held is lost
- * @param tooFewLeft there are fewer survivors than needed
- * @param joining this store is to become a replica: it also exchanges with every live one
+ * <p>It needs {@code max(R, N−W+1)} of them, maximized over the consistency levels with {@code R + W > N}. Any N−W+1
+ * replicas include every acknowledged write, and any R include every value that a read returned. Level {@code all}
+ * needs no more: its writes are on every other replica, and a value that only this replica had when a read returned it
+ * cannot be recovered from any of them. During a move, the source replicas count, because they have all data until the
+ * move completes.
+ *
+ * @param old the source replicas, excluding this store and members whose disk is gone
+ * @param needed the required number of them, capped at the number of survivors
+ * @param tooFewLeft whether the cap applies, so that data held only by the lost replicas is lost
+ * @param joining whether this store is joining, in which case it also needs a session with every live source replica
  */
 record Healers(List<String> old, int needed, boolean tooFewLeft, boolean joining) {
 
@@ -33,7 +36,7 @@ record Healers(List<String> old, int needed, boolean tooFewLeft, boolean joining
         return new Healers(old, Math.min(wanted, old.size()), old.size() < wanted, joining);
     }
 
-    /** Those that were not suspect themselves when this replica exchanged with them. */
+    /** Returns the source replicas that were not suspect during their session with this replica. */
     List<String> vouched(Collection<Pair> pairs) {
         return among(pairs)
                 .filter(pair -> pair.vouched)
@@ -41,17 +44,17 @@ record Healers(List<String> old, int needed, boolean tooFewLeft, boolean joining
                 .toList();
     }
 
-    /** Exchanges with these pairs end the suspicion. */
+    /** Returns true if the completed sessions suffice to clear the suspect state. */
     boolean areDone(Collection<Pair> pairs, Predicate<String> isUp) {
         boolean enough = isEnough(vouched(pairs).size());
-        // one that joins waits until those that doubt theirs have healed among themselves
+        // A joining replica waits until suspect source replicas have repaired each other.
         return joining
                 ? among(pairs).findAny().isEmpty()
                         || (enough && among(pairs).allMatch(pair -> pair.met || !isUp.test(pair.storeId)))
                 : enough || among(pairs).allMatch(pair -> pair.met && isUp.test(pair.storeId));
     }
 
-    /** What only the stores that are missing held is lost. */
+    /** Returns true if too few trusted replicas took part, so that data may have been lost. */
     boolean areTooFew(int vouched) {
         return !isEnough(vouched) || tooFewLeft;
     }

@@ -23,20 +23,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives one store the writes that it missed, oldest first, page by page, a few at a time, with the pauses that it asks for. A hint
- * that has grown too old, or that the store refuses for good, is given up and its partition exchanged instead. What was delivered
- * is given back to the log as a prefix. On one loop.
+ * Replays the hints for one store, oldest first, page by page, with a limited number in flight and the pauses that the
+ * store requests. A hint that has expired or is rejected permanently is discarded, and a repair session is scheduled
+ * for its partition. Hints are removed from the log as a contiguous prefix. Runs on one loop.
  *
- * <p>Where hints were given up, an exchange of the partition runs beside the replay or went before it, and brings what other hints
- * bring too. So the store is asked for the digest of a record now and then, and of each while it turns out to have them.
+ * <p>After hints were discarded, a repair session may already have delivered the records of the remaining hints. The
+ * replay therefore checks the store's digest for an occasional record, and for every record while the digests match.
  */
 final class HintReplay {
     private static final Logger LOG = LoggerFactory.getLogger(HintReplay.class);
 
-    /** A question for the digest costs about as much as a record of this size. */
+    /** Smaller records are sent without a digest check, which would cost about as much as sending them. */
     private static final int ASK_FROM_BYTES = 512;
 
-    /** Records of a partition that are given unasked after one that the store did not have. */
+    /** After a digest mismatch, the number of records of that partition to send without a check. */
     private static final int UNASKED = 8;
 
     private final RepairSetup setup;
@@ -50,7 +50,7 @@ final class HintReplay {
 
     private HintLog.Page page = new HintLog.Page(List.of(), 0, Set.of(), true);
     private boolean[] settled = {};
-    /** By partition: so many are given before the store is asked again. */
+    /** Per partition, the number of records to send before the next digest check. */
     private final Map<Integer, Integer> unasked = new HashMap<>();
 
     private int next;
@@ -61,9 +61,10 @@ final class HintReplay {
     private boolean pageEnded;
 
     /**
-     * @param expiredOnly the store cannot be reached: only what is too old is given up
-     * @param dirty hears of partitions that have to be exchanged with the store; any loop
-     * @param done once, when nothing is left or it cannot go on now
+     * @param expiredOnly only discard expired hints, because the store is unreachable
+     * @param dirty called with each partition that needs a repair session with the store; the partition may belong to
+     *     any loop
+     * @param done runs once, when no hints remain or the replay cannot continue for now
      */
     HintReplay(
             RepairSetup setup,
@@ -172,7 +173,7 @@ final class HintReplay {
             digest = Received.record(hint.record()).digest();
         } catch (UnreadableException bad) {
             LOG.error(
-                    "A hint for store {} cannot be read, and partition {} is exchanged instead: {}",
+                    "Discarding a corrupt hint for store {}; partition {} will be repaired by anti-entropy instead: {}",
                     storeId,
                     hint.partition(),
                     bad.getMessage());

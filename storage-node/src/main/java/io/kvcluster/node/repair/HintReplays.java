@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Decides which store is given its hints next, one at a time, of the stores that fall to one loop. On that loop. */
+/** Starts hint replays, one at a time, for the stores assigned to one loop. Runs on that loop. */
 final class HintReplays {
     private static final long REST_NANOS = 1_000_000_000;
 
@@ -22,8 +22,9 @@ final class HintReplays {
     private boolean replaying;
 
     /**
-     * @param number of the loop
-     * @param dirty hears of a partition, of any loop, that differs from a store
+     * @param number the loop number
+     * @param dirty called with each partition that needs a repair session with a store; the partition may belong to any
+     *     loop
      */
     HintReplays(
             int number,
@@ -39,7 +40,7 @@ final class HintReplays {
         this.dirty = dirty;
     }
 
-    /** Begins with the next store that has hints and can take them, unless a replay is under way. */
+    /** Starts a replay for the next store that has hints to deliver or discard, unless a replay is running. */
     void next(Ring ring) {
         HintLog.Report kept = setup.hints().report();
         if (replaying || !kept.recovered()) {

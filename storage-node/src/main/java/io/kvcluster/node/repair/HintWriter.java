@@ -6,7 +6,10 @@ import io.kvcluster.node.storage.hints.HintLog;
 import io.kvcluster.ring.Ring;
 import java.util.HexFormat;
 
-/** Keeps what replicas missed, or, when it cannot, remembers that they differ. On the loop of the write's partition. */
+/**
+ * Stores a hint for a write that a replica missed. If the hint cannot be stored, schedules a repair session instead.
+ * Runs on the partition's loop.
+ */
 final class HintWriter {
     private final RepairSetup setup;
     private final RepairEvents events;

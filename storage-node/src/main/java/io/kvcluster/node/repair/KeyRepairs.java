@@ -24,13 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Gives and takes the records of a page that differ, a few at a time. The side with the greater stamp gives first: under
- * last-writer-wins that ends it, so that each record travels once. When the merge left the other side with something else, it
- * travels back.
+ * Pushes and pulls the differing records of a page, with a limited number in flight. The side with the higher timestamp
+ * sends first, so under last-writer-wins each record is transferred once. If the merge produces a different record,
+ * that record is transferred back.
  */
 final class KeyRepairs {
     private sealed interface Work {
-        /** @param again the other direction was tried before */
+        /** @param again whether the opposite direction has already been tried */
         record Give(Key key, int bytes, boolean again) implements Work {}
 
         record Take(Key key, int bytes, boolean again) implements Work {}
@@ -50,7 +50,7 @@ final class KeyRepairs {
     private int underWay;
     private int repaired;
     private int unreadable;
-    /** Records that a full disk refused. The others go on, because deletes are what frees space. */
+    /** Number of records rejected by a full disk. The other transfers continue, because deletes free space. */
     private int refusedForSpace;
 
     private boolean damagedThere;
@@ -59,12 +59,12 @@ final class KeyRepairs {
     private Runnable then = () -> {};
     private Consumer<String> failed = why -> {};
 
-    /** @param suspect this side may have lost anything */
+    /** @param suspect whether the local replica may have lost data */
     KeyRepairs(RepairSide side, boolean suspect, String peer, RepairQueries queries, int window, RepairEvents events) {
         this(side, suspect, peer, queries, window, events, false);
     }
 
-    /** @param left this store left the partition: it may only give */
+    /** @param left whether the local replica is draining, and may therefore only push */
     KeyRepairs(
             RepairSide side,
             boolean suspect,
@@ -86,25 +86,26 @@ final class KeyRepairs {
         return repaired;
     }
 
-    /** Records that a suspect side could not give, because their bytes went bad. */
+    /** Returns the number of corrupt records that the suspect local replica could not push. */
     int unreadable() {
         return unreadable;
     }
 
-    /** Whether this side, which is suspect, skipped a record that the peer cannot read. */
+    /** Returns true if the suspect local replica skipped a record that is corrupt on the peer. */
     boolean damagedThere() {
         return damagedThere;
     }
 
-    /** False if a full disk refused a record: the replicas still differ. */
+    /** Returns false if a full disk rejected a record, so that the replicas still differ. */
     boolean isComplete() {
         return refusedForSpace == 0;
     }
 
     /**
-     * Joins two lists in key order.
+     * Merges two sorted key lists and queues the necessary transfers.
      *
-     * @param deletedUpTo the other's watermark: what is held here at or below it and not there was deleted. 0 when it is suspect
+     * @param deletedUpTo the peer's watermark, or 0 if the peer is suspect; a local record at or below it that the peer
+     *     lacks was deleted
      */
     void page(List<Entry> ours, List<KeyDigest> theirs, long deletedUpTo) {
         int mine = 0;
@@ -121,7 +122,7 @@ final class KeyRepairs {
                 KeyDigest entry = theirs.get(other++);
                 waiting.add(new Work.Take(java.util.Objects.requireNonNull(theirKey), entry.getBytes(), false));
             } else if (theirs.get(other).getGreatest() == 0 && ours.get(mine).greatest() > 0) {
-                onlyOurs(ours.get(mine++), deletedUpTo); // there the key is fenced, and nothing of it is held
+                onlyOurs(ours.get(mine++), deletedUpTo); // The peer has only a fence for this key, and no version.
                 other++;
             } else {
                 both(ours.get(mine++), theirs.get(other++));
@@ -129,14 +130,16 @@ final class KeyRepairs {
         }
     }
 
-    /** What a store that left still holds and the other does not. */
+    /** Queues pushes for the records of a draining replica that the peer lacks. */
     void give(List<Entry> left) {
         left.forEach(entry -> waiting.add(new Work.Give(entry.key(), entry.bytes(), true)));
     }
 
     /**
-     * An unsuspected replica may still hold siblings that the other settled, under a policy that came later, before it collected
-     * the tombstone that won. That the newest of them is one tells this from a record that the other lost and does not know of.
+     * Handles a key that only the local replica has. If the peer's watermark covers the record, a suspect replica
+     * deletes it. A trusted replica deletes it only if its newest version is a tombstone or expires: the peer may have
+     * resolved those siblings under a newer conflict policy and collected the winning tombstone. Any other record is
+     * pushed, because the peer may have lost it without noticing.
      */
     private void onlyOurs(Entry entry, long deletedUpTo) {
         waiting.add(
@@ -155,7 +158,7 @@ final class KeyRepairs {
                         : new Work.Take(ours.key(), theirs.getBytes(), false));
     }
 
-    /** One of the two is called, once. */
+    /** Runs the queued transfers. Exactly one callback is called, once. */
     void run(Runnable whenAll, Consumer<String> whenFailed) {
         then = whenAll;
         failed = whenFailed;
@@ -202,7 +205,7 @@ final class KeyRepairs {
             public void held(Held held) {
                 byte[] record = held.encoded();
                 if (record == null) {
-                    ended(); // forgotten meanwhile
+                    ended(); // Removed since it was listed.
                 } else {
                     send(give, record, held.digest());
                 }
@@ -210,14 +213,14 @@ final class KeyRepairs {
 
             @Override
             public void refused(Refusal why) {
-                // a record that cannot be read here is repaired by itself; the others go on
+                // A corrupt local record is restored separately, so a suspect replica continues with the others.
                 if (suspect && side.corrupt().contains(give.key())) {
                     unreadable++;
                     ended();
                 } else if (why == Refusal.CANNOT_SAY) {
-                    KeyRepairs.this.refused("a record cannot be read");
+                    KeyRepairs.this.refused("a local record cannot be read");
                 } else {
-                    KeyRepairs.this.refused("the own store " + why.reason());
+                    KeyRepairs.this.refused("the local store " + why.reason());
                 }
             }
         };
@@ -253,7 +256,7 @@ final class KeyRepairs {
                     if (why == PeerFailure.DISK_FULL) {
                         skip();
                     } else {
-                        refused("no answer: " + why);
+                        refused("request failed: " + why);
                     }
                 });
     }
@@ -279,14 +282,14 @@ final class KeyRepairs {
                         damagedThere = true;
                         ended();
                     } else {
-                        refused("no answer: " + why);
+                        refused("request failed: " + why);
                     }
                 });
     }
 
     private void taken(Work.Take take, ReadAnswer answer) {
         if (answer.getRecord().isEmpty()) {
-            ended(); // forgotten meanwhile
+            ended(); // Removed since it was listed.
             return;
         }
         byte[] encoded = Received.bytes(answer.getRecord());
@@ -300,7 +303,7 @@ final class KeyRepairs {
             }));
         } catch (UnreadableException bad) {
             queries.unreadable(peer, bad);
-            refused("one of its records cannot be read: " + bad.getMessage());
+            refused("the peer sent a malformed record: " + bad.getMessage());
         }
     }
 
@@ -345,7 +348,7 @@ final class KeyRepairs {
             if (why == Refusal.DISK_FULL) {
                 skip();
             } else {
-                KeyRepairs.this.refused("the own store " + why.reason());
+                KeyRepairs.this.refused("the local store " + why.reason());
             }
         }
     }

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is due on one core loop: trees to grow, one exchange at a time, one collection at a time, damaged records, and the hints of
- * the stores that fall to this loop. Decides every {@link RepairConfig#tick}; everything longer than a slice gives the loop back.
+ * Schedules the repair work of one core loop: building Merkle trees, repair sessions, drains, tombstone collection,
+ * restoring corrupt records and hint replay. It initiates at most one session and one collection at a time. Checks for
+ * due work every {@link RepairConfig#tick}. Long tasks yield the loop after each slice.
  */
 final class LoopRepair {
     private static final Logger LOG = LoggerFactory.getLogger(LoopRepair.class);
@@ -31,7 +32,7 @@ final class LoopRepair {
     private final Scrubbing scrubbing;
     private final HintReplays hints;
     private final Runnable gaveUp;
-    /** Each until it ended well, or long enough after it did not. */
+    /** Partitions that are draining, or waiting to retry a failed drain. */
     private final Set<PartitionRepair> handingOver = new HashSet<>();
 
     private int nextPartition;
@@ -47,9 +48,10 @@ final class LoopRepair {
     private volatile long gaveUpTo;
 
     /**
-     * @param partitions of this loop
-     * @param dirty hears of a partition, of any loop, that differs from a store
-     * @param gaveUp runs each time that {@link #gaveUpTo} was found anew
+     * @param partitions the partitions of this loop
+     * @param dirty called with each partition that needs a repair session with a store; the partition may belong to any
+     *     loop
+     * @param gaveUp runs whenever {@link #gaveUpTo()} has been recomputed
      */
     LoopRepair(
             int number,
@@ -81,17 +83,17 @@ final class LoopRepair {
         }
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     RepairReport report() {
         return report;
     }
 
-    /** As {@link RepairSetup#gaveUpTo}, of this loop's partitions. Any thread. */
+    /** Returns the value described in {@link RepairSetup#gaveUpTo} for this loop's partitions. Thread-safe. */
     long gaveUpTo() {
         return gaveUpTo;
     }
 
-    /** Ends the exchange under way, whose pair is tried again later, and a scrub. */
+    /** Cancels the scrub and the running session. The session is retried later. */
     void cancel() {
         scrubbing.cancel();
         Exchange now = exchange;
@@ -100,7 +102,11 @@ final class LoopRepair {
         }
     }
 
-    /** Exchanges with every other replica are due now. @param full first what the disk holds is read back */
+    /**
+     * Makes sessions with all other replicas due immediately for the selected partitions.
+     *
+     * @param full whether to scrub each partition first
+     */
     void repairNow(IntPredicate chosen, boolean full) {
         for (PartitionRepair partition : partitions) {
             if (partition.held() && chosen.test(partition.partition())) {
@@ -113,7 +119,7 @@ final class LoopRepair {
         }
     }
 
-    /** Of each partition that is held. */
+    /** Returns a report for each partition assigned to this store. */
     List<PartitionReport> describe() {
         return partitions.stream()
                 .filter(PartitionRepair::held)
@@ -168,7 +174,7 @@ final class LoopRepair {
         }
     }
 
-    // --- exchanges
+    // --- repair sessions
 
     private void exchange() {
         if (exchange != null || partitions.isEmpty()) {
@@ -234,9 +240,11 @@ final class LoopRepair {
         }
     }
 
-    // --- copies that this store may not keep
+    // --- draining
 
-    /** A newer ring is in use. Writes wait for the copies that begin here: they do not wait for the next tick. */
+    /**
+     * Applies a new ring without waiting for the next tick, because writes wait for joining replicas to start copying.
+     */
     void followRing() {
         followRing(partitions);
     }
@@ -249,13 +257,13 @@ final class LoopRepair {
         }
     }
 
-    /** Those that hold nothing end at once, all together; the others give what they hold, one after the other. */
+    /** Starts drains. Empty replicas finish immediately and in parallel; replicas with data drain one at a time. */
     private void handOver() {
         int first = nextToGive;
         for (int i = 0; i < partitions.size(); i++) {
             PartitionRepair partition = partitions.get((first + i) % partitions.size());
             boolean gives = partition.side().keys() > 0;
-            // what cannot be read is fetched first
+            // Corrupt records must be restored before the drain.
             boolean can = partition.isOutdated() && partition.side().corrupt().size() == 0 && !(gives && giving);
             if (can && handingOver.add(partition)) {
                 if (gives) {
@@ -278,7 +286,7 @@ final class LoopRepair {
         }
     }
 
-    // --- collection and damage
+    // --- tombstone collection and corrupt records
 
     private void collect() {
         if (collecting) {
@@ -318,7 +326,7 @@ final class LoopRepair {
         }
     }
 
-    // --- the report
+    // --- reporting
 
     private void publish(Ring ring) {
         int held = 0;

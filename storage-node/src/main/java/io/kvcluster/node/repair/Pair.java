@@ -1,25 +1,25 @@
 package io.kvcluster.node.repair;
 
-/** How this replica of a partition stands with one other. One owner: the partition's loop. */
+/** The repair state between the local replica and one other replica. Owned by the partition's loop. */
 final class Pair {
     final String storeId;
 
-    /** An exchange of this life covers everything up to here; 0 for none. */
+    /** HLC timestamp covered by a session since the local replica last restarted or lost data; 0 if none. */
     long covered;
 
-    /** What the other says of its own exchanges with all replicas. */
+    /** The lowest timestamp that the peer's sessions with all other replicas cover, as reported by the peer. */
     long coveredWithAll;
 
-    /** It promised to take no client's write at or below this stamp any more. */
+    /** The peer has promised to reject client writes at or below this timestamp. */
     long promised;
 
-    /** The exchange that the other drives, or drove last, can count for the watermark. */
+    /** Whether the current or last session initiated by the peer counts towards the watermark. */
     boolean lentCounts;
 
-    /** They may differ: an exchange is due. */
+    /** The replicas may differ, so a session is due. */
     boolean dirty = true;
 
-    /** Somebody waits for the exchange: it comes before those of other pairs and partitions. */
+    /** The session takes priority over those of other pairs and partitions, because a Raft group is waiting for it. */
     boolean first;
 
     long dueNanos;
@@ -27,12 +27,15 @@ final class Pair {
     int busyTries;
     long lastEndMillis;
 
-    /** Exchanged since this replica became suspect; {@code vouched}: while the other was not suspect itself. */
+    /**
+     * A session has completed since the local replica became suspect. The next field also requires that the peer was
+     * not suspect.
+     */
     boolean met;
 
     boolean vouched;
 
-    /** As {@code vouched}, and the other's records included every Raft write from before the move. */
+    /** Like {@link #vouched}, and the peer's records included every Raft write from before the move. */
     boolean proved;
 
     Pair(String storeId, long dueNanos) {
@@ -40,7 +43,7 @@ final class Pair {
         this.dueNanos = dueNanos;
     }
 
-    /** What exchanges have shown so far does not count any more. */
+    /** Invalidates the results of previous sessions. */
     void forgetCover() {
         covered = 0;
         met = false;

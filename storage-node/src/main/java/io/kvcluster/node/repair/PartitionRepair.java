@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How one partition's copy stands with the other replicas: what it is ({@link CopyState}), when it exchanges ({@link ExchangeCalendar}) and
- * how far all have ({@link WatermarkProgress}). On the partition's loop.
+ * The repair state of one local replica: its lifecycle ({@link CopyState}), its session schedule ({@link
+ * ExchangeCalendar}) and its watermark ({@link WatermarkProgress}). Runs on the partition's loop.
  */
 final class PartitionRepair {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRepair.class);
@@ -35,7 +35,7 @@ final class PartitionRepair {
     private CopyState state = new Absent(0);
     private long collectedUpTo;
 
-    /** @param firstDueNanos when the first exchanges after the start are due */
+    /** @param firstDueNanos due time of the first sessions after startup */
     PartitionRepair(RepairSetup setup, RepairEvents events, RepairSide side, long firstDueNanos) {
         this.setup = setup;
         this.events = events;
@@ -60,9 +60,12 @@ final class PartitionRepair {
         return side.partition();
     }
 
-    // --- what the copy is
+    // --- replica state
 
-    /** Follows the ring and the store. False: this store holds no copy, or one that it has to give up first. */
+    /**
+     * Updates the state from the ring and the store. Returns false if this store has no replica, or has one that must
+     * be drained first.
+     */
     boolean follow(Ring ring) {
         boolean holder = ring.isHolder(partition(), setup.storeId());
         boolean begins = ring.joins(partition(), setup.storeId()) && side.copyBegun() != ring.copyEpoch(partition());
@@ -80,7 +83,8 @@ final class PartitionRepair {
             calendar.giveBack();
             watermark.restart();
             if (suspect()) {
-                calendar.markAllDirty(); // what vouched is forgotten too, and nothing answers until it is heard again
+                // The session results were reset, and the replica serves no reads until it has new ones.
+                calendar.markAllDirty();
             }
         }
         calendar.follow(ring.holders(partition()));
@@ -98,7 +102,10 @@ final class PartitionRepair {
         return state instanceof Held held && held.changedEpoch() == changedEpoch;
     }
 
-    /** Reads may ask the new set only when this store exchanged with the old one. */
+    /**
+     * Returns true if this store is a target replica in the copy phase of a move. Reads may use the target replicas
+     * only after it has completed sessions with the source replicas.
+     */
     private boolean proves(Ring ring) {
         return ring.moves(partition())
                 && ring.move(partition()).getPhase() == MovePhase.COPY
@@ -123,12 +130,18 @@ final class PartitionRepair {
         return state instanceof Suspect;
     }
 
-    /** This store left the partition, or joins it with an older copy: what it holds is given to the replicas, and dropped. */
+    /**
+     * Returns true if the local data must be drained and deleted, because this store left the partition or is joining
+     * it with old data.
+     */
     boolean isOutdated() {
         return state instanceof Outdated;
     }
 
-    /** Nothing of the partition is here under this ring, which does not let this store hold it, and nothing is on its way to the disk. */
+    /**
+     * Returns true if the ring does not assign the partition to this store, and the store has neither data nor pending
+     * writes for it.
+     */
     boolean gaveUp(Ring ring) {
         long changed = ring.changedEpoch(partition());
         if (state instanceof Absent(long emptyUnder) && emptyUnder != changed && side.isEmpty()) {
@@ -138,9 +151,9 @@ final class PartitionRepair {
     }
 
     /**
-     * Whether an exchange that begins now can count for the watermark. Not while a member may still hand over what only it holds: the replicas
-     * have exchanged without it, and what it gives to some of them would lie below a watermark that others reach. A member whose disk is gone is
-     * not waited for, nor a store that no ring names any more (ADR 17).
+     * Returns true if all other members have drained, so that a session starting now counts towards the watermark.
+     * Otherwise a member might later deliver unique data to some replicas, below a watermark that others have reached.
+     * Members whose disk is gone, and stores that are no longer in the ring, are not waited for (ADR 17).
      */
     boolean othersGaveUp() {
         Ring ring = setup.rings().get();
@@ -152,7 +165,7 @@ final class PartitionRepair {
                                 setup.peers().gaveUpTo(member.getStoreId()) >= ring.changedEpoch(partition()));
     }
 
-    /** Of the ring in use now; the one that was followed last may be older. */
+    /** Returns the partition's change epoch in the current ring, which may be newer than the last applied ring. */
     long changedEpochNow() {
         Ring ring = setup.rings().get();
         return ring == null ? 0 : ring.changedEpoch(partition());
@@ -162,7 +175,10 @@ final class PartitionRepair {
         return calendar.pairs();
     }
 
-    /** The stores that may hold what is damaged here; of a copy that is to be given up, all that the ring names. */
+    /**
+     * Returns the stores from which a corrupt record can be restored. For a draining replica these are all replicas in
+     * the ring that still have a disk.
+     */
     List<String> others() {
         Ring ring = setup.rings().get();
         if (held() || ring == null) {
@@ -182,7 +198,7 @@ final class PartitionRepair {
         }
     }
 
-    /** As {@link Repair#bring}. */
+    /** See {@link Repair#bring}. */
     void bring(String storeId) {
         Pair pair = calendar.pair(storeId);
         if (pair != null) {
@@ -190,18 +206,18 @@ final class PartitionRepair {
         }
     }
 
-    /** What a damaged record said is lost: no replica has it. */
+    /** Reports that versions of a corrupt record are lost, because no replica has them. */
     void lost(Key key) {
         events.damagedRecordLost();
         LOG.error(
-                "Partition {}: versions of {} are damaged here and no other replica holds them; they are given up",
+                "Partition {}: discarding corrupt versions of {}, because no other replica has them; their data is lost",
                 partition(),
                 key);
     }
 
     // --- reports
 
-    /** How the copy here stands, for the move under way; empty when none is. */
+    /** Returns the copy progress of this target replica, or empty if it is not in the copy phase of a move. */
     Optional<RepairReport.Copy> copy(Ring ring) {
         if (!held() || !proves(ring)) {
             return Optional.empty();
@@ -240,9 +256,9 @@ final class PartitionRepair {
                         .toList());
     }
 
-    // --- exchanges
+    // --- repair sessions
 
-    /** Another replica begins one here. False: it is to try again later. */
+    /** Reserves the replica for a session initiated by a peer. Returns false if the peer must retry later. */
     boolean lend(String storeId) {
         if (!calendar.lend(storeId)) {
             return false;
@@ -254,11 +270,11 @@ final class PartitionRepair {
         return true;
     }
 
-    /** This side drove it. */
+    /** Records a completed session that this replica initiated. */
     void exchanged(Pair pair, Exchange.End.Complete end) {
         Ring ring = setup.rings().get();
         if (ring == null || calendar.pair(pair.storeId) != pair || !isUnder(ring.changedEpoch(partition()))) {
-            return; // it does not count; the next tick begins anew under the newer ring
+            return; // Ignore the result; the next tick starts over with the newer ring.
         }
         watermark.covered(pair, end.covered(), end.counts());
         pair.lastEndMillis = setup.clock().wallMillis();
@@ -266,7 +282,7 @@ final class PartitionRepair {
         pair.vouched |= !end.peerSuspect();
         pair.proved |= !end.peerSuspect() && !end.peerLacksEntries();
         if ((suspect() && !pair.vouched) || (proves(ring) && !pair.proved)) {
-            // No message reports when the other replica becomes complete, so the exchange is retried.
+            // No message reports when the other replica becomes complete, so the session is retried.
             calendar.failed(pair);
         } else {
             calendar.ended(pair);
@@ -279,7 +295,7 @@ final class PartitionRepair {
         watermark.consider();
     }
 
-    /** The other side drove it. */
+    /** Records a completed session that the peer initiated. */
     void exchangedByPeer(String storeId, ExchangeDone end) {
         Pair pair = calendar.pair(storeId);
         if (pair == null) {
@@ -293,9 +309,12 @@ final class PartitionRepair {
         watermark.heard(storeId, end.getCoveredWithAll());
     }
 
-    // --- suspicion
+    // --- suspect replicas
 
-    /** Ends the suspicion when enough is exchanged. What was missing may also have been a store that is down now; or none is left. */
+    /**
+     * Clears the suspect state if enough sessions have completed. Also called on every tick, because the condition can
+     * become true when a peer's liveness or the set of replicas changes.
+     */
     void heal() {
         Ring ring = setup.rings().get();
         if (!(state instanceof Suspect(long changedEpoch)) || ring == null) {
@@ -309,7 +328,7 @@ final class PartitionRepair {
         if (healers.areTooFew(vouched.size())) {
             events.possibleLoss();
             LOG.error(
-                    "Partition {}: only {} of {} other replicas are unsuspected; what they all lost is lost",
+                    "Partition {}: possible data loss: only {} of {} other replicas were not suspect during repair; writes that no remaining replica has are lost",
                     partition(),
                     vouched.size(),
                     pairs().size());
@@ -329,15 +348,18 @@ final class PartitionRepair {
                     side.copyBegun(),
                     vouched);
         } else {
-            LOG.info("Partition {} answers again", partition());
+            LOG.info("Partition {}: the replica is repaired and serves reads again", partition());
         }
     }
 
-    /** The watermark of a store passed this replica: the copy is emptied, durably suspect before anything is dropped, and copied anew. */
+    /**
+     * Handles a peer's watermark that has overtaken this replica. The replica is durably marked suspect, then emptied
+     * and copied again.
+     */
     void passed(long repairedUpTo, String by) {
         if (side.empty(() -> {})) {
             LOG.warn(
-                    "Partition {}: the watermark {} of store {} passed this replica, which was away; it is emptied and copied anew",
+                    "Partition {}: watermark {} of store {} advanced while this replica was absent; deleting the local data and copying the partition again",
                     partition(),
                     Hlc.text(repairedUpTo),
                     by);
@@ -346,7 +368,7 @@ final class PartitionRepair {
 
     // --- promises, the watermark and tombstones
 
-    /** The store takes no client's write at or below it any more. */
+    /** Records that the store rejects client writes at or below the given timestamp. */
     void promisedBy(String storeId, long upTo) {
         Pair pair = calendar.pair(storeId);
         if (pair != null) {
@@ -354,12 +376,12 @@ final class PartitionRepair {
         }
     }
 
-    /** No other replica takes a client's write at or below it any more; 0 when there is none or some are not known to. */
+    /** Returns the lowest promise of all other replicas, or 0 if there are none or a promise is unknown. */
     long promisedByAll() {
         return pairs().stream().mapToLong(pair -> pair.promised).min().orElse(0);
     }
 
-    /** A partition with one replica: what is promised is repaired. */
+    /** Advances the watermark of a partition with a single replica, where it equals the replica's own promise. */
     void considerAlone() {
         if (state instanceof Held held && pairs().isEmpty() && side.treeReady() && othersGaveUp()) {
             long lag = setup.config().coverLag().toMillis() << Hlc.COUNTER_BITS;
@@ -371,7 +393,7 @@ final class PartitionRepair {
         }
     }
 
-    /** Nothing is collected in a partition that moves: a tombstone waits for the stores that join and leave. */
+    /** Returns true if the partition is moving. Tombstones are then kept for the joining and leaving replicas. */
     boolean movesNow() {
         Ring ring = setup.rings().get();
         return ring != null && ring.moves(partition());

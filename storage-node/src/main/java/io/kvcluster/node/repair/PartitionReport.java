@@ -3,14 +3,14 @@ package io.kvcluster.node.repair;
 import java.util.List;
 
 /**
- * How one partition's copy stands with the other replicas. Immutable.
+ * An immutable snapshot of the repair state of one local replica.
  *
- * @param keys held, tombstones included
- * @param tree whether it is built; else {@code root} says nothing
- * @param root equal roots, equal replicas
- * @param repairedUpToMillis since 1970: the watermark; 0 at first
- * @param scrubbing under way, or waits for its turn
- * @param damaged records that are known to be, and not yet written again
+ * @param keys number of keys, including tombstones
+ * @param tree whether the Merkle tree is built; otherwise the root is meaningless
+ * @param root Merkle root hash; replicas with equal roots have equal data
+ * @param repairedUpToMillis the watermark as Unix time; initially 0
+ * @param scrubbing whether a scrub is running or queued
+ * @param damaged number of known corrupt records that have not been restored yet
  */
 public record PartitionReport(
         int partition,
@@ -28,11 +28,11 @@ public record PartitionReport(
     }
 
     /**
-     * How it stands with one other replica.
+     * The repair state with one other replica.
      *
-     * @param dirty they may differ: an exchange is due
-     * @param running an exchange is, driven from here
-     * @param lastMillis since 1970: the end of the last exchange; 0 for none since the start
+     * @param dirty whether the replicas may differ, so that a session is due
+     * @param running whether a locally initiated session is running
+     * @param lastMillis Unix time at which the last session completed; 0 if none since startup
      */
     public record WithStore(String storeId, boolean dirty, boolean running, long lastMillis) {}
 }

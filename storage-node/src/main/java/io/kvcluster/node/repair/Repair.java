@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
-/** The room's front. Not final: tests take parts of it away to see that they are needed. */
+/** Entry point of the repair package. Not final, so that tests can disable parts of it to show that they are needed. */
 public class Repair {
     private final RepairSetup setup;
     private final List<PartitionRepair> partitions = new ArrayList<>();
@@ -38,17 +38,17 @@ public class Repair {
         this.requests = new RepairRequests(setup, partitions::get);
     }
 
-    /** Any thread, once. */
+    /** Call once, from any thread. */
     public void start() {
         onEach(LoopRepair::start);
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     public void stop() {
         onEach(LoopRepair::stop);
     }
 
-    /** A newer ring is in use. Any thread. */
+    /** Applies a newly adopted ring. Thread-safe. */
     public void ringAdopted() {
         onEach(LoopRepair::followRing);
     }
@@ -60,36 +60,44 @@ public class Repair {
         }
     }
 
-    /** Serves the exchanges that other replicas drive. */
+    /** Registers the handlers for repair sessions that other replicas initiate. */
     public void serve(RequestTable table) {
         requests.fill(table);
     }
 
-    /** A write met its quorum and this store missed it. On the partition's loop. */
+    /** Stores a hint for a store that missed a write which reached its quorum. Call on the partition's loop. */
     public void missed(int partition, Key key, byte[] record, long hlc, String storeId) {
         hints.missed(partitions.get(partition), key, record, hlc, storeId, loopOf(partition));
     }
 
-    /** The partition here and that store's may differ: exchange soon. Any thread. */
+    /** Schedules a repair session with a store whose replica may differ from the local one. Thread-safe. */
     public void markDirty(int partition, String storeId) {
         loopOf(partition).post(() -> partitions.get(partition).markDirty(storeId));
     }
 
-    /** The partition's group stands still here until this copy has what that store holds: their exchange comes before all others. Any thread. */
+    /**
+     * Schedules a session with the store ahead of all others, as a state transfer. The local Raft replica is blocked
+     * until it has that store's data. Thread-safe.
+     */
     public void bring(int partition, String storeId) {
         loopOf(partition).post(() -> partitions.get(partition).bring(storeId));
     }
 
     /**
-     * Exchanges of the chosen partitions with every other replica are due now. Any thread.
+     * Makes sessions with all other replicas due immediately for the selected partitions. Thread-safe.
      *
-     * @param full before, every record is read back from the disk, those that are damaged are fetched, and trees are built again
+     * @param full whether to scrub first: read every record from disk, restore corrupt records and rebuild the Merkle
+     *     trees
      */
     public void repairNow(IntPredicate chosen, boolean full) {
         onEach(loop -> loop.repairNow(chosen, full));
     }
 
-    /** Every partition that is held, after all that was asked for before. Any thread. @param done on a core loop */
+    /**
+     * Reports on every partition assigned to this store. The reports reflect all earlier calls. Thread-safe.
+     *
+     * @param done called on a core loop
+     */
     public void describe(Consumer<List<PartitionReport>> done) {
         describe(0, new ArrayList<>(), done);
     }
@@ -106,12 +114,12 @@ public class Repair {
         });
     }
 
-    /** Ends exchanges that this node drives, whose pairs are tried again later, and scrubs. Any thread. */
+    /** Cancels scrubs and the sessions that this node initiated. The sessions are retried later. Thread-safe. */
     public void cancel() {
         onEach(LoopRepair::cancel);
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     public RepairReport report() {
         RepairReport sum = RepairReport.EMPTY;
         for (LoopRepair loop : loops) {

@@ -4,22 +4,23 @@ import io.kvcluster.node.command.Limits;
 import java.time.Duration;
 
 /**
- * Times and bounds of repair.
+ * Intervals and limits of repair.
  *
- * @param tick between two times that what is due is decided
- * @param interval between two exchanges of one pair of replicas of one partition that nothing asks for
- * @param startSpread after a start every pair is due once within this time
- * @param retryAfter an exchange that failed is tried again after this, doubling up to {@code retryMax}
- * @param coverLag an exchange covers what is older than this: clients' writes that are under way must not fall below, and no read that
- *     is under way may hold an answer from before what is then collected. So at least the longest deadline and twice the largest
- *     clock offset
- * @param askDeadline for one question to a peer
- * @param bytesPerSecond of exchanges and hints that each loop drives, sent and received
- * @param scrubBytesPerSecond read back from the disk by each loop when a scrub is asked for
- * @param window questions of one exchange or replay on their way at once
- * @param sliceRows keys read in one turn of a loop
- * @param hintWindow a hint that is older is given up, and its partition exchanged with the target instead
- * @param hintPage hints read at once
+ * @param tick interval between checks for due work
+ * @param interval time between routine sessions of one pair of replicas
+ * @param startSpread period after startup over which the first sessions are spread
+ * @param retryAfter initial delay before a failed session is retried; doubles up to {@code retryMax}
+ * @param coverLag a session covers only data older than this, so that in-flight client writes are not rejected and no
+ *     in-flight read holds a response that predates a collected tombstone. Must be at least the longest request
+ *     deadline plus twice the maximum clock offset
+ * @param askDeadline timeout of one request to a peer
+ * @param bytesPerSecond per-loop limit on bytes sent and received for the sessions and hint replays that the loop
+ *     initiates
+ * @param scrubBytesPerSecond per-loop limit on disk reads during a scrub
+ * @param window maximum number of in-flight requests per session or hint replay
+ * @param sliceRows number of keys read per loop task
+ * @param hintWindow maximum age of a hint; an older hint is discarded in favour of a repair session
+ * @param hintPage number of hints read per page
  */
 public record RepairConfig(
         Duration tick,
@@ -39,10 +40,10 @@ public record RepairConfig(
         positive("tick", tick);
         positive("interval", interval);
         positive("retryAfter", retryAfter);
-        positive("askDeadline", askDeadline);
+        positive("requestTimeout", askDeadline);
         positive("hintWindow", hintWindow);
-        require(!startSpread.isNegative(), "startSpread", startSpread, "not negative");
-        require(!coverLag.isNegative(), "coverLag", coverLag, "not negative");
+        require(!startSpread.isNegative(), "startSpread", startSpread, "zero or positive");
+        require(!coverLag.isNegative(), "coverLag", coverLag, "zero or positive");
         require(retryMax.compareTo(retryAfter) >= 0, "retryMax", retryMax, "at least retryAfter");
         require(bytesPerSecond >= 1 << 10, "bytesPerSecond", bytesPerSecond, "at least 1024");
         require(scrubBytesPerSecond >= 1 << 10, "scrubBytesPerSecond", scrubBytesPerSecond, "at least 1024");
@@ -69,7 +70,7 @@ public record RepairConfig(
     }
 
     private static void positive(String field, Duration value) {
-        require(value.compareTo(Duration.ZERO) > 0, field, value, "more than nothing");
+        require(value.compareTo(Duration.ZERO) > 0, field, value, "positive");
     }
 
     private static void require(boolean holds, String field, Object value, String rule) {

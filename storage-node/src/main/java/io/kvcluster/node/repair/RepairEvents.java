@@ -1,8 +1,8 @@
 package io.kvcluster.node.repair;
 
-/** What repair tells telemetry. Called on core loops; must be cheap. */
+/** Repair events for telemetry. Called on core loops, so implementations must be cheap. */
 public interface RepairEvents {
-    /** How an exchange ended. */
+    /** The result of a repair session. */
     enum ExchangeEnd {
         EQUAL,
         REPAIRED,
@@ -13,29 +13,29 @@ public interface RepairEvents {
 
     void hintReplayed();
 
-    /** Given up: a bound was reached, it grew too old, or its target left. */
+    /** A hint was discarded, because a limit was reached, it expired or its target left. */
     void hintDropped();
 
     void exchangeEnded(ExchangeEnd end);
 
-    /** A key was given to a replica, or taken from it, because they differed. */
+    /** A differing record was pushed to or pulled from a replica. */
     void keyRepaired();
 
-    /** Bytes of exchanges and hints, sent or received. */
+    /** Bytes were sent or received for a repair session or hint replay. */
     void bytesMoved(int bytes);
 
     void tombstonesCollected(int keys);
 
-    /** A suspicion ended although too few replicas could vouch for what was lost. */
+    /** A replica stopped being suspect although too few trusted replicas took part in its repair. */
     void possibleLoss();
 
-    /** A record whose bytes had gone bad was written again from a copy. */
+    /** A corrupt record was restored from another replica. */
     void corruptRecordRepaired();
 
-    /** Versions of a damaged record, which no other replica holds, were given up. */
+    /** Versions of a corrupt record were discarded, because no other replica has them. */
     void damagedRecordLost();
 
-    /** So many records were read back from the disk, of which some are damaged. */
+    /** A scrub read a slice of records from disk. The record count includes the corrupt ones. */
     void scrubbed(int records, long bytes, int damaged);
 
     RepairEvents NONE = new RepairEvents() {

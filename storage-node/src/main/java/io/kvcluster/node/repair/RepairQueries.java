@@ -9,12 +9,15 @@ import io.kvcluster.ring.Ring;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Questions of one loop to peers, under the ring in use, on the bulk lane; each is paid for. */
+/**
+ * Sends the repair requests of one loop on the bulk lane, with the current ring epoch, and charges them to the loop's
+ * rate limit.
+ */
 final class RepairQueries {
-    /** A message that is larger does not fit the bulk lane's frames; it goes one at a time on the foreground lane, like a client's. */
+    /** Larger messages do not fit into a bulk frame, and use the foreground lane like client traffic. */
     static final int BULK_MESSAGE_BYTES = 60 * 1024;
 
-    /** Since which protocol a peer knows exchanges. */
+    /** First protocol version with anti-entropy repair. */
     static final int PROTOCOL = 2;
 
     private final RepairSetup setup;
@@ -30,7 +33,10 @@ final class RepairQueries {
                 new ByteBudget(setup.config().bytesPerSecond(), setup.clock().nanos());
     }
 
-    /** @param failed hears why, at once or later */
+    /**
+     * @param bytes expected size of the request or response, which selects the lane
+     * @param failed called with the reason if the request fails
+     */
     void ask(
             String storeId,
             int partition,
@@ -70,7 +76,7 @@ final class RepairQueries {
         events.bytesMoved(bytes);
     }
 
-    /** Runs {@code then} when the budget allows, and not before {@code notBeforeNanos}. */
+    /** Runs the task when the rate limit allows, and not before {@code notBeforeNanos}. */
     void whenAffordable(long notBeforeNanos, Runnable then) {
         long wait = waitNanos(notBeforeNanos);
         if (wait <= 0) {
@@ -80,13 +86,13 @@ final class RepairQueries {
         }
     }
 
-    /** How long the budget and the peer want a pause; 0 or less for not at all. */
+    /** Returns the delay required by the rate limit and the peer; 0 or less if there is none. */
     long waitNanos(long notBeforeNanos) {
         long now = setup.clock().nanos();
         return Math.max(budget.waitNanos(now), notBeforeNanos - now);
     }
 
-    /** What the store sent is no value. */
+    /** Reports a malformed message from the store. */
     void unreadable(String storeId, UnreadableException what) {
         setup.peers().unreadable(storeId, what);
     }

@@ -4,19 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How repair stands. Immutable.
+ * An immutable snapshot of this node's repair state.
  *
- * @param partitions held here
- * @param trees that are built
- * @param dirtyPairs pairs of a partition here and another replica that are known to differ, or not known to be equal
- * @param suspects partitions that do not answer until they are healed
- * @param tombstones keys of which only tombstones, or versions that expire, are held
- * @param damaged records that are known to be, and not yet written again
- * @param repairedUpToMillis since 1970: the smallest watermark of a partition here; 0 when some partition has none yet
- * @param oldestExchangeMillis since 1970: the end of the exchange that is longest ago; 0 when some pair has none yet
- * @param running exchanges that this node drives now
- * @param toGiveUp partitions of which records are here that the ring says are no longer, or not yet, to be here
- * @param copies of moving partitions that this store holds, or is to hold, afterwards
+ * @param partitions number of partitions assigned to this store
+ * @param trees number of built Merkle trees
+ * @param dirtyPairs number of pairs of a local and a remote replica that are not known to be equal
+ * @param suspects number of replicas that serve no reads until they are repaired
+ * @param tombstones number of keys that have only tombstones or expiring versions
+ * @param damaged number of known corrupt records that have not been restored yet
+ * @param repairedUpToMillis the lowest local watermark as Unix time; 0 if a partition has none yet
+ * @param oldestExchangeMillis Unix time of the last session of the least recently repaired pair; 0 if a pair has had
+ *     none
+ * @param running the running sessions that this node initiated
+ * @param toGiveUp number of replicas that must be drained
+ * @param copies progress of the moves in which this store is a target replica
  */
 public record RepairReport(
         int partitions,
@@ -40,11 +41,11 @@ public record RepairReport(
     }
 
     /**
-     * A copy for one move.
+     * The progress of a target replica in one move.
      *
-     * @param complete all of it is durable, and the partition answers
-     * @param exchanged unsuspected stores with which an exchange was completed under a ring of the move
-     * @param met the same, and suspect ones
+     * @param complete whether all data is durable and the replica serves reads
+     * @param exchanged stores that were not suspect and with which a session completed under a ring of the move
+     * @param met all stores with which such a session completed, including suspect ones
      */
     public record Copy(
             int partition, long copyEpoch, boolean complete, List<String> exchanged, List<String> met, long keys) {
@@ -54,7 +55,11 @@ public record RepairReport(
         }
     }
 
-    /** @param sinceMillis since 1970 */
+    /**
+     * A running session.
+     *
+     * @param sinceMillis start time as Unix time
+     */
     public record Running(int partition, String storeId, long sinceMillis) {
         static final Running NOTHING = new Running(-1, "", 0);
     }

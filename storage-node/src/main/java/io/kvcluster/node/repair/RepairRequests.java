@@ -28,7 +28,7 @@ import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Answers the exchanges that other replicas drive. Keeps nothing between two questions but what an ended exchange proved. */
+/** Serves repair sessions that other replicas initiate. Keeps no cursor between requests. */
 final class RepairRequests {
     private static final int PAGE_BYTES = 40 * 1024;
     private static final int NODES = 256;
@@ -77,10 +77,10 @@ final class RepairRequests {
     // --- on the partition's loop
 
     /**
-     * Whether the request may be served; else it is refused.
+     * Returns true if the request can be served. Otherwise rejects it.
      *
-     * @param ofSuspect its sender lost records too, and takes what a suspect store has
-     * @param probe it asks how the partition stands, and for nothing that is held
+     * @param ofSuspect whether the sender is suspect, and therefore accepts data from a suspect replica
+     * @param probe whether the request is for the replica's status only, not its data
      */
     private boolean judged(PeerRequest request, PartitionRepair partition, boolean ofSuspect, boolean probe) {
         Refusal refusal = partition.side().judge(request.epoch());

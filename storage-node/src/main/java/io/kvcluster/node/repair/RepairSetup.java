@@ -14,14 +14,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What repair is joined to.
+ * The dependencies of the repair package.
  *
- * @param rings the ring in use, null before the first; any thread
- * @param sides by partition
- * @param loops partition p belongs to loop p mod size; each is one of the peers' asking loops
- * @param gaveUpTo hears, whenever it may have changed, the newest ring epoch under which this store held nothing of partitions that it had
- *     left or had yet to begin to copy; 0 while that is not known. On any core loop
- * @param random for this room alone; used on the thread that makes the room
+ * @param rings supplies the current ring, or null before the first; thread-safe
+ * @param sides the local replicas, indexed by partition
+ * @param loops partition p belongs to loop p mod size; each must be a request loop of the peer network
+ * @param gaveUpTo receives the newest ring epoch at which this store had no data left to drain (see {@link
+ *     Peers#gaveUpTo}), or 0 if unknown; called on any core loop whenever the value may have changed
+ * @param random not shared with other packages; used only during construction
  */
 public record RepairSetup(
         String storeId,

@@ -1,13 +1,13 @@
 package io.kvcluster.node.repair;
 
 /**
- * The scrub that was asked for last. Immutable.
+ * An immutable snapshot of the most recent scrub.
  *
- * @param left partitions that are not through; 0: none runs
- * @param done partitions that are through
- * @param damaged records among those read
- * @param startedMillis since 1970; 0: none since the start
- * @param endedMillis since 1970; 0 while it runs
+ * @param left number of remaining partitions; 0 if no scrub is running
+ * @param done number of completed partitions
+ * @param damaged number of corrupt records found
+ * @param startedMillis Unix time; 0 if there has been no scrub since startup
+ * @param endedMillis Unix time; 0 while the scrub is running
  */
 public record ScrubReport(
         int left, int done, long records, long bytes, long damaged, long startedMillis, long endedMillis) {
@@ -30,7 +30,7 @@ public record ScrubReport(
         return new ScrubReport(0, done, records, bytes, damaged, startedMillis, millis);
     }
 
-    /** Of two loops: begun with the first, ended with the last. */
+    /** Combines the reports of two loops, using the earlier start and the later end. */
     ScrubReport plus(ScrubReport other) {
         if (startedMillis == 0 || other.startedMillis == 0) {
             return startedMillis == 0 ? other : this;

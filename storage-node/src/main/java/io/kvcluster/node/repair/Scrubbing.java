@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of one loop's partitions back from the disk, slice by slice, at its own rate, and has those fetched from other
- * replicas that are damaged. A partition that is through builds its tree again and is exchanged with all other replicas: by then its
- * index has been held to the disk, so that what the tree says is what the disk holds. On one loop.
+ * Scrubs the partitions of one loop: reads their records from disk in rate-limited slices, and marks corrupt records
+ * for restoration. After a partition's index has been verified against the disk, its Merkle tree is rebuilt and
+ * sessions with all other replicas become due. Runs on one loop.
  */
 final class Scrubbing {
     private static final int SLICE_KEYS = 256;
@@ -24,7 +24,7 @@ final class Scrubbing {
     private final RepairEvents events;
     private final Loop loop;
     private final ByteBudget budget;
-    /** Those that wait and the one under way, unless they were cancelled. */
+    /** The queued partitions and the current one, unless cancelled. */
     private final Set<PartitionRepair> wanted = new HashSet<>();
 
     private final ArrayDeque<PartitionRepair> waiting = new ArrayDeque<>();
@@ -41,7 +41,7 @@ final class Scrubbing {
                 setup.config().scrubBytesPerSecond(), setup.clock().nanos());
     }
 
-    /** One that waits already, or is under way, is not taken twice. */
+    /** Queues a partition, unless it is already queued or being scrubbed. */
     void add(PartitionRepair partition) {
         if (!wanted.add(partition)) {
             return;
@@ -53,7 +53,9 @@ final class Scrubbing {
         }
     }
 
-    /** What was read stays read; no exchange follows where it was not through. */
+    /**
+     * Cancels the scrub. Corrupt records found so far stay marked. No session is scheduled for unfinished partitions.
+     */
     void cancel() {
         wanted.clear();
         waiting.clear();
@@ -63,7 +65,7 @@ final class Scrubbing {
         stopped = true;
     }
 
-    /** Its records are being read back from the disk, or will be. */
+    /** Returns true if the partition is queued or being scrubbed. */
     boolean isScrubbing(PartitionRepair partition) {
         return wanted.contains(partition);
     }
@@ -93,7 +95,7 @@ final class Scrubbing {
         }
         long wait = budget.waitNanos(setup.clock().nanos());
         if (!partition.side().corrupt().hasRoomFor(SLICE_KEYS)) {
-            // what is found must be remembered until another replica gave it
+            // Wait for space: each corrupt key must be tracked until its record is restored.
             wait = Math.max(wait, AGAIN_NANOS);
         }
         if (wait > 0) {
@@ -108,7 +110,10 @@ final class Scrubbing {
         });
     }
 
-    /** What is damaged was told to the store's listener, as whatever meets such records does, and is remembered by now. */
+    /**
+     * Accounts for a finished slice. The store has already reported its corrupt records to the store listener, as for
+     * any read.
+     */
     private void scrubbed(PartitionRepair partition, Scrub.Slice slice) {
         long bytes = 0;
         for (Row row : slice.whole()) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forgets what the watermark of one partition covers. Asks every other replica first, and again every few seconds: as long as one
- * is down, suspect, or under another ring, nothing is collected. On the partition's loop.
+ * Removes the tombstones of one partition that are at or below its watermark. Probes every other replica first and then
+ * every five seconds, and stops if one is down, suspect or on a different ring. Runs on the partition's loop.
  */
 final class TombstoneCollection {
     private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * From two roots that differ to the nodes below which keys differ, one level of questions after the other. Ends where nodes have few
- * keys: naming these is cheaper than sixteen children.
+ * Descends two Merkle trees level by level to find the differing nodes. Stops at the level where nodes have few keys,
+ * because listing those is cheaper than comparing sixteen children.
  */
 final class TreeDescent {
     private static final int NODES_PER_QUESTION = 256;
@@ -23,7 +23,7 @@ final class TreeDescent {
     private final boolean suspect;
     private final long keys;
 
-    /** @param theirKeys that the other replica holds */
+    /** @param theirKeys the number of keys in the peer's replica */
     TreeDescent(Exchange exchange, RepairSide side, boolean suspect, long theirKeys) {
         this.exchange = exchange;
         this.side = side;
@@ -31,7 +31,10 @@ final class TreeDescent {
         this.keys = Math.max(side.keys(), theirKeys);
     }
 
-    /** @param found hears the nodes, of one level; none when the trees became equal meanwhile. Not called when the exchange fails. */
+    /**
+     * @param found receives the differing nodes of one level, or none if the trees have become equal; not called if the
+     *     session fails
+     */
     void start(Consumer<RepairSide.Nodes> found) {
         descend(0, List.of(0), found);
     }
@@ -66,7 +69,7 @@ final class TreeDescent {
             TreeAnswer answer = message.getTreeAnswer();
             exchange.pause(answer.getPauseMillis());
             if (!compare(level, asked, answer, below)) {
-                exchange.fail("it told another number of nodes than asked for");
+                exchange.fail("the peer returned the wrong number of tree nodes");
                 return;
             }
             ask(level, nodes, from + asked.size(), below, found);

@@ -4,26 +4,32 @@ import io.kvcluster.node.replica.RepairSide;
 import java.util.function.BooleanSupplier;
 
 /**
- * How far every pair of one partition's replicas is known to have exchanged. The smallest of them is the watermark, to which the copy here
- * is raised (ADR 17). On the partition's loop.
+ * Tracks the timestamp that repair sessions cover for each pair of a partition's replicas, and raises the local
+ * watermark to their minimum (ADR 17). Runs on the partition's loop.
  */
 final class WatermarkProgress {
     private final RepairSide side;
     private final ExchangeCalendar calendar;
     private final BooleanSupplier suspect;
 
-    /** The greatest watermark of a replica that this copy exchanged with: it holds what the other held, which was all below that. */
+    /**
+     * The highest watermark of any session peer. After the session, this replica has the peer's data, which was
+     * complete up to that watermark.
+     */
     private long inherited;
-    /** No exchange of any life that this replica took part in covers more: what others have repaired beyond it, they did without it. */
+    /**
+     * Upper bound on the timestamp covered by any session of this replica, including those before a restart. A higher
+     * watermark was reached without this replica.
+     */
     private long proven;
-    /** An exchange ended that covers nothing, because some store might still have handed over what the two had not seen. */
+    /** A session completed but did not count, because another store may still have had data to drain. */
     private boolean uncounted;
-    /** With one replica: what it promised since no other had anything to hand over. */
+    /** For a partition with one replica: its highest promise since all other stores drained. */
     private long coveredAlone;
 
     private boolean raising;
 
-    /** @param suspect whether the copy is: its watermark stays as it is meanwhile */
+    /** @param suspect whether the replica is suspect; the watermark is not raised while it is */
     WatermarkProgress(RepairSide side, ExchangeCalendar calendar, BooleanSupplier suspect) {
         this.side = side;
         this.calendar = calendar;
@@ -31,7 +37,7 @@ final class WatermarkProgress {
         this.proven = Math.max(side.promised(), side.repairedUpTo());
     }
 
-    /** The ring changed the partition: exchanges count anew, with those that it names. */
+    /** Resets the session results after a ring has changed the partition. */
     void restart() {
         coveredAlone = 0;
         uncounted = false;
@@ -41,20 +47,23 @@ final class WatermarkProgress {
         });
     }
 
-    /** This store holds no copy any more. */
+    /** Resets the state when this store no longer has a replica. */
     void forget() {
         coveredAlone = 0;
         inherited = 0;
     }
 
-    // --- what exchanges showed
+    // --- session results
 
-    /** Nothing is left to compare: the other side may count the exchange from the next message on. */
+    /**
+     * Records that a session has found or made the replicas equal. The peer may count it as soon as it receives the
+     * next message.
+     */
     void proved(long covered) {
         proven = Math.max(proven, covered);
     }
 
-    /** @param counts no other store had anything to hand over when the exchange began */
+    /** @param counts whether all other stores had drained when the session started */
     void covered(Pair pair, long upTo, boolean counts) {
         if (counts) {
             pair.covered = Math.max(pair.covered, upTo);
@@ -63,7 +72,7 @@ final class WatermarkProgress {
         }
     }
 
-    /** Exchanges that did not count may do so now, once. */
+    /** Returns true, once, when sessions that did not count can be repeated because all other stores have drained. */
     boolean takeUncounted(BooleanSupplier othersGaveUp) {
         if (!uncounted || !othersGaveUp.getAsBoolean()) {
             return false;
@@ -77,14 +86,17 @@ final class WatermarkProgress {
         consider();
     }
 
-    /** What exchanges of this life cover with every other replica; 0 for a store that holds no copy. */
+    /**
+     * Returns the lowest timestamp that this replica's valid sessions cover over all its peers; 0 if the store has no
+     * replica.
+     */
     long coveredWithAll() {
         return calendar.pairs().stream().mapToLong(pair -> pair.covered).min().orElse(coveredAlone);
     }
 
-    // --- what other replicas tell
+    // --- reports from other replicas
 
-    /** Up to where the store's exchanges cover all of its pairs. */
+    /** Records the lowest timestamp that a peer's sessions cover over all of its pairs. */
     void heard(String storeId, long coveredWithAll) {
         Pair pair = calendar.pair(storeId);
         if (pair != null && coveredWithAll > pair.coveredWithAll) {
@@ -94,8 +106,9 @@ final class WatermarkProgress {
     }
 
     /**
-     * The watermark of another replica, told outside of an exchange: it is about to collect. When their last exchange reaches that
-     * far, it counts as if it had been told there. So tombstones go on all replicas at once, and not an interval later on some.
+     * Handles a watermark that a peer reports outside a session, just before it collects tombstones. If the last
+     * session with the peer covers that watermark, it is inherited. All replicas then collect at the same time, instead
+     * of some an interval later.
      */
     void heardWatermark(String storeId, long repairedUpTo) {
         Pair pair = calendar.pair(storeId);
@@ -105,19 +118,19 @@ final class WatermarkProgress {
     }
 
     /**
-     * Another replica's watermark passed this one, which never took part: it was away so long, or replaced, that deletes it did
-     * not see may be collected. What it holds must not be shown until it is copied again. A watermark that this replica reached alone or
-     * inherited has not passed it, although no exchange covers it.
+     * Returns true if a peer's watermark advanced without this replica, which was absent or replaced. Tombstones that
+     * it never received may have been collected, so it must not serve its data until it has been copied again. A
+     * watermark that this replica reached alone or inherited does not count, although no session covers it.
      */
     boolean passedBy(long repairedUpTo) {
         return repairedUpTo > Math.max(proven, Math.max(inherited, side.repairedUpTo())) && !side.suspect();
     }
 
-    // --- raising
+    // --- raising the watermark
 
     /**
-     * After an exchange this replica holds what the other held, and that was everything at or below its watermark. So a copy
-     * inherits it, and the watermark reaches all replicas with one exchange.
+     * Adopts a session peer's watermark. This is safe because the replica now has the peer's data, which was complete
+     * up to that watermark. One session is thus enough to propagate it to a replica.
      */
     void inherit(long repairedUpTo) {
         inherited = Math.max(inherited, repairedUpTo);
@@ -126,7 +139,7 @@ final class WatermarkProgress {
         }
     }
 
-    /** The smallest over every pair of replicas; this replica's own pairs are its own knowledge, the others' are told. */
+    /** Raises the watermark to the minimum over all pairs of replicas, using local results and the peers' reports. */
     void consider() {
         long upTo = coveredWithAll();
         for (Pair pair : calendar.pairs()) {
@@ -142,7 +155,7 @@ final class WatermarkProgress {
             raising = true;
             side.raiseRepairedUpTo(upTo, () -> {
                 raising = false;
-                inherit(0); // what was heard meanwhile
+                inherit(0); // Apply reports that arrived during the write.
                 consider();
             });
         }

@@ -1,10 +1,10 @@
 package io.kvcluster.node.seams;
 
-/** Time. Callable from any thread. */
+/** A source of wall-clock and monotonic time. Thread-safe. */
 public interface Clock {
-    /** Milliseconds since 1970; may jump, drift, and go back. */
+    /** Returns milliseconds since the Unix epoch. The value may jump, drift or decrease. */
     long wallMillis();
 
-    /** Monotonic nanoseconds from an arbitrary origin; compare by difference. */
+    /** Returns monotonic nanoseconds from an arbitrary origin. Compare values by subtracting them. */
     long nanos();
 }

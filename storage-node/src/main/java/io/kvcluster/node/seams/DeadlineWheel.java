@@ -3,8 +3,9 @@ package io.kvcluster.node.seams;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deadlines of one loop, nearly all of which are taken back in time: a hashed timing wheel (Varghese and Lauck, 1987) of 1,024 buckets of 10 ms.
- * Adding and removing are constant; a deadline beyond one turn stays in its bucket for another. Turns only while something waits.
+ * A hashed timing wheel (Varghese and Lauck, 1987) for the deadlines of one loop, nearly all of which are cancelled
+ * before they expire. It has 1,024 buckets of 10 ms; adding and removing take constant time. A deadline more than one
+ * revolution away stays in its bucket until it is due. The wheel ticks only while it has entries.
  */
 public final class DeadlineWheel {
     public static final long TICK_NANOS = 10_000_000;
@@ -17,7 +18,7 @@ public final class DeadlineWheel {
     private int size;
     private boolean turning;
 
-    /** Every bucket of a tick before this one has been looked at. */
+    /** The buckets of all earlier ticks have been processed. */
     private long nextTick;
 
     /** One deadline, linked into its bucket. */
@@ -32,7 +33,7 @@ public final class DeadlineWheel {
             this.deadlineNanos = deadlineNanos;
         }
 
-        /** The deadline has come, up to two ticks ago. Has to {@link #remove} the entry. */
+        /** Called at most two ticks after the deadline. Must {@link #remove} the entry. */
         protected abstract void expired();
     }
 
@@ -58,7 +59,7 @@ public final class DeadlineWheel {
         size++;
     }
 
-    /** Once, of an entry that was added. */
+    /** Removes an entry. Must be called exactly once for each added entry. */
     public void remove(Entry entry) {
         Entry before = entry.before;
         Entry after = entry.after;
@@ -78,7 +79,7 @@ public final class DeadlineWheel {
     private void turn() {
         long now = clock.nanos();
         long nowTick = tickOf(now);
-        // A bucket is looked at when its tick is over; after a long pause one full turn sees them all.
+        // A bucket is processed after its tick has ended. After a long pause, one revolution covers all buckets.
         long last = Math.min(nowTick - 1, nextTick + BUCKETS - 1);
         for (long tick = nextTick; tick <= last; tick++) {
             expire((int) (tick % BUCKETS), now);
@@ -97,7 +98,7 @@ public final class DeadlineWheel {
             Entry after = entry.after;
             if (entry.deadlineNanos - now <= 0) {
                 entry.expired();
-                // What that did may have changed the list: start over.
+                // The callback may have changed the list, so restart from its head.
                 after = buckets[bucket];
             }
             entry = after;

@@ -5,46 +5,55 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One data directory. Names are relative, with '/' between parts. What is written is durable only after {@link DiskFile#force}
- * (contents) and {@link #syncDirectory} (that the name exists); the simulation loses the rest at a power cut.
+ * A data directory. Names are relative and use '/' as the separator. File content is durable only after {@link
+ * DiskFile#force}, and a directory entry only after {@link #syncDirectory}. The simulation discards everything else on
+ * power loss.
  */
 public interface Disk {
-    /** Makes a new file of the given length, zero-filled and allocated. Fails if it exists. @throws DiskFullException and leaves nothing */
+    /**
+     * Creates a preallocated, zero-filled file of the given length. Fails if the file exists.
+     *
+     * @throws DiskFullException if there is not enough space; no file is left behind
+     */
     DiskFile create(String name, long length) throws IOException;
 
     DiskFile open(String name) throws IOException;
 
     boolean exists(String name) throws IOException;
 
-    /** Names in the directory, sorted; empty when it does not exist. */
+    /** Returns the sorted names in a directory, or an empty list if it does not exist. */
     List<String> list(String directory) throws IOException;
 
     void makeDirectory(String name) throws IOException;
 
-    /** Replaces {@code to} when it exists. */
+    /** Renames a file, replacing {@code to} if it exists. */
     void rename(String from, String to) throws IOException;
 
-    /** Removes a file, or a directory with all in it. No error when absent. */
+    /** Deletes a file, or a directory recursively. Does nothing if it does not exist. */
     void delete(String name) throws IOException;
 
     void syncDirectory(String name) throws IOException;
 
-    /** Holds the directory until closed. @throws LockedException with a sentence naming the lock's file when another has it */
+    /**
+     * Locks the data directory until the result is closed.
+     *
+     * @throws LockedException if the lock is already held; the message names the lock file
+     */
     AutoCloseable lock(String name) throws IOException;
 
     long freeBytes() throws IOException;
 
     long totalBytes() throws IOException;
 
-    /** A file; positional, so several threads may read at once. */
+    /** A file with positional access, so that several threads can read concurrently. */
     interface DiskFile extends AutoCloseable {
-        /** Reads until the buffer is full or the file ends. Returns the bytes read. */
+        /** Reads until the buffer is full or the file ends. Returns the number of bytes read. */
         int read(ByteBuffer into, long position) throws IOException;
 
-        /** Writes all of the buffer. */
+        /** Writes the entire buffer. */
         void write(ByteBuffer from, long position) throws IOException;
 
-        /** Contents are durable when it returns. An exception means that nobody knows. */
+        /** Makes the content durable (fsync). After an exception, its durability is unknown. */
         void force() throws IOException;
 
         long length() throws IOException;

@@ -2,7 +2,7 @@ package io.kvcluster.node.seams;
 
 import java.io.IOException;
 
-/** No space for what was to be created or extended. */
+/** Thrown when there is not enough space to create or extend a file. */
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1;
 

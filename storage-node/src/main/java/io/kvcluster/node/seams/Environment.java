@@ -4,17 +4,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The world of one node. */
+/** Gives a node access to time, randomness, threads and its disk. */
 public interface Environment {
     Clock clock();
 
-    /** Not for several threads at once: each loop asks for its own with {@link #newRandom}. */
+    /**
+     * Returns a new generator, which is not thread-safe; each loop needs its own. In the simulation, the purpose is
+     * part of the seed.
+     */
     RandomGenerator newRandom(String purpose);
 
-    /** Makes and starts a loop. {@code name} is the thread's name in production. */
+    /** Creates and starts a loop. In production, {@code name} is the thread name. */
     Loop newLoop(String name, int mailbox);
 
-    /** Makes and starts the loops that own partitions, named core-0, core-1, ...; in production they serve the network too. Once. */
+    /**
+     * Creates and starts the core loops (core-0, core-1, ...), which own the partitions. In production they also serve
+     * network connections. Call once.
+     */
     default List<Loop> newCores(int count, int mailbox) {
         List<Loop> cores = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -23,21 +29,27 @@ public interface Environment {
         return cores;
     }
 
-    /** For work that blocks (file reads, index growth): bounded threads, no order. A refused task is a false answer. */
+    /**
+     * Creates a bounded thread pool for blocking work, such as file reads and index growth. Tasks run in no particular
+     * order. A full pool rejects a task by returning false.
+     */
     Worker newWorker(String name, int threads, int queue);
 
     Disk disk();
 
-    /** Share of the processors' time that is in use lately, 0 to 1; 0 when nobody knows. Takes about a millisecond. */
+    /** Returns the recent CPU utilization from 0 to 1, or 0 if it is unknown. Takes about a millisecond. */
     double processorLoad();
 
-    /** Names the kernel's run: while it is the same, no power cut happened. Empty when nobody knows. */
+    /**
+     * Returns the kernel's boot ID, or an empty string if it is unknown. An unchanged ID proves that no power loss
+     * occurred.
+     */
     String bootId();
 
-    /** Stops the process at once because going on could lose data. Does not return in production. */
+    /** Stops the process immediately, because continuing could lose data. Does not return in production. */
     void halt(int exitCode, String why);
 
-    /** Threads for blocking work. */
+    /** A thread pool for blocking work. */
     interface Worker {
         boolean offer(Runnable task);
 

@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Threads that wait for the network and for tasks at once: each is a core loop, and serves connections of clients and peers
- * too. A request that meets its partition's loop is so handled, from the socket to the socket, by one thread without a
- * hand-over, and what one turn has to send leaves with that turn (ADR 8).
+ * The Netty event loops, which act as core loops and also serve client and peer connections. A request that arrives on
+ * its partition's loop is handled from socket to socket by one thread, and the output of an iteration is sent in that
+ * iteration (ADR 8).
  */
 public final class EventLoops implements AutoCloseable {
     private final EventLoopGroup group;
@@ -32,15 +32,15 @@ public final class EventLoops implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param name of the threads, with their number
-     * @param onBug hears of a task that threw
+     * @param name the prefix of the thread names
+     * @param onBug called when a task throws
      */
     public EventLoops(String name, int count, Consumer<Throwable> onBug) {
         this.onBug = onBug;
         IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), io);
         for (EventExecutor executor : group) {
-            // Netty only logs an Error that ends a loop's thread, and rejects the loop's tasks from then on.
+            // If an Error kills a loop's thread, Netty only logs it and then rejects all tasks for that loop.
             executor.terminationFuture().addListener(ended -> {
                 if (!closed) {
                     onBug.accept(new IllegalStateException("an event loop terminated unexpectedly", ended.cause()));
@@ -49,15 +49,15 @@ public final class EventLoops implements AutoCloseable {
         }
     }
 
-    /** Bytes that all connections of the process together may use of it. */
+    /** Returns the limit on direct memory, which all connections of the process share. */
     public static long directMemoryBytes() {
         return PlatformDependent.maxDirectMemory();
     }
 
     /**
-     * As owners of partitions, in a fixed order.
+     * Returns the event loops as core loops, in a fixed order.
      *
-     * @param mailbox tasks that may wait in one loop
+     * @param mailbox maximum number of queued tasks per loop
      */
     public List<Loop> loops(int mailbox) {
         List<Loop> loops = new ArrayList<>();
@@ -67,7 +67,7 @@ public final class EventLoops implements AutoCloseable {
         return loops;
     }
 
-    /** As what gRPC runs its connections on. */
+    /** Returns the event loop group, for use by gRPC. */
     public EventLoopGroup group() {
         return group;
     }
@@ -80,7 +80,7 @@ public final class EventLoops implements AutoCloseable {
         return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    /** The loop of the calling thread; any of them on a thread of another kind. */
+    /** Returns the calling thread's event loop, or any event loop if called from another thread. */
     public EventLoop current() {
         for (EventExecutor executor : group) {
             if (executor.inEventLoop()) {
@@ -90,7 +90,7 @@ public final class EventLoops implements AutoCloseable {
         return group.next();
     }
 
-    /** Ends the threads and what is left of their connections; returns when they are done, or after a second. */
+    /** Stops the threads and closes their remaining connections, waiting up to one second. */
     @Override
     public void close() {
         closed = true;

@@ -18,25 +18,30 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A directory of the file system. Files are forced without their access times (fdatasync). */
+/** A {@link Disk} backed by a file system directory. Files are synced with fdatasync. */
 public final class FileDisk implements Disk {
-    /** Written at a time. After larger pieces, small writes and their fsyncs in the same place took more processor time. */
+    /**
+     * Chunk size for zero-filling. With larger chunks, later small writes and fsyncs to the same range used more CPU
+     * time.
+     */
     private static final int ZEROES = 1 << 17;
-    /** A file that is made is forced as it grows: all of it at once would keep the disk busy while others wait for their fsyncs. */
+    /**
+     * A new file is synced at this interval in bytes. One large sync at the end would delay other fsyncs on the disk.
+     */
     private static final int FORCE_EVERY = 2 << 20;
 
     private final Path root;
 
-    /** @param root made when absent, with its parents */
+    /** @param root the data directory; created with its parents if it does not exist */
     public FileDisk(Path root) throws IOException {
         this.root = Files.createDirectories(root.toAbsolutePath()).toRealPath();
     }
 
-    /** Where the name lies in the file system, for libraries that open files themselves. */
+    /** Resolves a name to a file system path, for libraries that open files themselves. */
     public Path path(String name) {
         Path path = name.isEmpty() ? root : root.resolve(name).normalize();
         if (!path.startsWith(root)) {
-            throw new IllegalArgumentException("name " + name + " leaves the data directory");
+            throw new IllegalArgumentException("path " + name + " is outside the data directory");
         }
         return path;
     }
@@ -157,7 +162,7 @@ public final class FileDisk implements Disk {
         }
     }
 
-    /** The kernel's answer reaches Java only as a text. */
+    /** Adds the file name to an exception and detects a full disk. Java exposes the errno only as message text. */
     static IOException named(String name, IOException failed) {
         String message = String.valueOf(failed.getMessage());
         if (message.contains("No space left on device") || message.contains("Disk quota exceeded")) {

@@ -2,7 +2,7 @@ package io.kvcluster.node.seams;
 
 import java.io.IOException;
 
-/** Another process, or another part of this one, holds the directory. */
+/** Thrown when the data directory is already locked, by this process or another. */
 public final class LockedException extends IOException {
     private static final long serialVersionUID = 1;
 

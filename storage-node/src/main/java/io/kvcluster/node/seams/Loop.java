@@ -1,28 +1,32 @@
 package io.kvcluster.node.seams;
 
 /**
- * One owner's order of work: tasks run one at a time, in the order given. In production a platform thread that drains a
- * bounded mailbox, in the simulation the virtual-time queue. A task that throws ends the node (a bug must not go on quietly).
+ * An event loop that runs tasks one at a time, in submission order. In production it is a platform thread with a
+ * bounded mailbox; in the simulation it is the virtual-time queue. A task that throws halts the node, so that a bug
+ * cannot go unnoticed.
  */
 public interface Loop {
-    /** New work from outside. False, and nothing happens, when the mailbox is full. Any thread. */
+    /** Submits new work. Returns false, without queuing the task, if the mailbox is full. Thread-safe. */
     boolean offer(Runnable task);
 
-    /** The continuation of work already admitted (a completion, an answer): never refused, bounded by what was admitted. Any thread. */
+    /**
+     * Submits the continuation of work that was already admitted, such as a completion or a response. Never rejects the
+     * task; admission bounds the number of continuations. Thread-safe.
+     */
     void post(Runnable task);
 
-    /** Runs the task on this loop after at least the given nanoseconds. Only on this loop, or before it runs. */
+    /** Schedules a task after at least the given delay. Call only on this loop, or before it starts. */
     Timer after(long nanos, Runnable task);
 
-    /** True on the loop's own thread. */
+    /** Returns true if called on this loop's thread. */
     boolean isCurrent();
 
-    /** Tasks waiting now; for metrics. Any thread. */
+    /** Returns the number of queued tasks, for metrics. Thread-safe. */
     int depth();
 
-    /** A task for later that can be taken back. */
+    /** A scheduled task that can be cancelled. */
     interface Timer {
-        /** After this, on the loop, the task does not run. */
+        /** Cancels the task. If called on the loop, guarantees that the task does not run afterwards. */
         void cancel();
     }
 }

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The array in which bytes of a message lie, without a copy. Nobody changes it. */
+/** Exposes the backing array of a {@link ByteString} without copying. Callers must not modify the array. */
 public final class MessageBytes extends ByteOutput {
     private byte[] array = {};
     private int start;
@@ -15,7 +15,7 @@ public final class MessageBytes extends ByteOutput {
 
     private MessageBytes() {}
 
-    /** A copy where they are in several arrays. */
+    /** Returns a view of the bytes. Copies them only if they are not backed by a single array. */
     public static MessageBytes of(ByteString bytes) {
         MessageBytes place = new MessageBytes();
         try {
@@ -29,7 +29,7 @@ public final class MessageBytes extends ByteOutput {
         return place;
     }
 
-    /** Has them from {@link #start} on. */
+    /** Returns the backing array, in which the bytes begin at {@link #start}. */
     public byte[] array() {
         return array;
     }
@@ -38,7 +38,7 @@ public final class MessageBytes extends ByteOutput {
         return start;
     }
 
-    /** The array itself where the bytes fill it, as they do when they arrived. */
+    /** Returns the backing array if the bytes fill it, as received bytes do; otherwise a copy. */
     public byte[] whole() {
         return array.length == length ? array : Arrays.copyOfRange(array, start, start + length);
     }

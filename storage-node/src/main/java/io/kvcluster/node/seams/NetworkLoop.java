@@ -8,16 +8,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A thread of the network as a loop: tasks run in the order given, between its reads and its writes. */
+/** Adapts a Netty event loop to {@link Loop}. Tasks run in submission order, interleaved with network I/O. */
 final class NetworkLoop implements Loop {
-    /** A wait of this length may be up to two ticks of the wheel longer. */
+    /** Delays of at least this length use the timing wheel, and may fire up to two ticks late. */
     private static final long WHEEL_NANOS = 2 * DeadlineWheel.TICK_NANOS;
 
     private final EventLoop eventLoop;
     private final int capacity;
     private final Consumer<Throwable> onBug;
     private final AtomicInteger depth = new AtomicInteger();
-    /** Each operation has a deadline or two and takes them back: in the event loop's own queue that costs a search in a heap. */
+    /**
+     * Each operation sets and cancels a deadline or two. In Netty's scheduler, each of those would cost a heap
+     * operation.
+     */
     private final DeadlineWheel deadlines = new DeadlineWheel(this, new SystemClock());
 
     NetworkLoop(EventLoop eventLoop, int capacity, Consumer<Throwable> onBug) {
@@ -44,11 +47,11 @@ final class NetworkLoop implements Loop {
                 run(task);
             });
         } catch (RejectedExecutionException ended) {
-            depth.decrementAndGet(); // the node stops: nobody is left to run it
+            depth.decrementAndGet(); // The node is stopping, so the task is dropped.
         }
     }
 
-    /** The event loop itself would log what a task throws and go on. */
+    /** Reports exceptions as bugs. Netty would only log them and continue. */
     private void run(Runnable task) {
         try {
             task.run();

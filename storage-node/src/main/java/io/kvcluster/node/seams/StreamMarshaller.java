@@ -14,7 +14,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the messages of a busy stream in a buffer that each thread uses again; gRPC's own marshaller makes one for each message. */
+/**
+ * A gRPC marshaller for high-volume streams that reuses one buffer per thread. The default marshaller allocates a
+ * buffer per message.
+ */
 public final class StreamMarshaller<T extends MessageLite> implements MethodDescriptor.Marshaller<T> {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[BUFFER_BYTES]);
@@ -27,7 +30,7 @@ public final class StreamMarshaller<T extends MessageLite> implements MethodDesc
         this.parser = parser;
     }
 
-    /** The same method, with messages of the same form. */
+    /** Returns the method descriptor with this marshaller. The wire format is unchanged. */
     public static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> of(
             MethodDescriptor<Q, A> method) {
         return method.toBuilder(
@@ -36,7 +39,10 @@ public final class StreamMarshaller<T extends MessageLite> implements MethodDesc
                 .build();
     }
 
-    /** The same, where both sides send one kind of message and it has a parser of its own. */
+    /**
+     * Returns the method descriptor with this marshaller and a custom parser, for a method with the same message type
+     * in both directions.
+     */
     public static <T extends MessageLite> MethodDescriptor<T, T> of(MethodDescriptor<T, T> method, Parser<T> parser) {
         return method.toBuilder(
                         new StreamMarshaller<>(method.getRequestMarshaller(), parser),
@@ -64,13 +70,13 @@ public final class StreamMarshaller<T extends MessageLite> implements MethodDesc
             return own.parseFrom(CodedInputStream.newInstance(buffer, 0, stream.readNBytes(buffer, 0, size)));
         } catch (IOException bad) {
             throw Status.INTERNAL
-                    .withDescription("these bytes are no message")
+                    .withDescription("failed to parse the protobuf message")
                     .withCause(bad)
                     .asRuntimeException();
         }
     }
 
-    /** What gRPC takes a message as. It drains it; only a transport within one process would read it. */
+    /** The stream form of a message. gRPC drains it; only an in-process transport would call the read methods. */
     private static final class Encoded extends InputStream implements Drainable, KnownLength {
         private final MessageLite message;
         private @Nullable ByteArrayInputStream left;

@@ -1,6 +1,6 @@
 package io.kvcluster.node.seams;
 
-/** The machine's clocks. */
+/** The operating system's clocks. */
 public final class SystemClock implements Clock {
     @Override
     public long wallMillis() {

@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The real world: threads, the machine's clocks, a directory of its file system. Close it to end its threads. */
+/**
+ * The production environment: platform threads, the system clocks and a file system directory. Closing it stops its
+ * threads.
+ */
 public final class SystemEnvironment implements Environment, AutoCloseable {
-    /** Exit code of a broken invariant: sysexits' EX_SOFTWARE. */
+    /** Exit code for a violated invariant (EX_SOFTWARE in sysexits.h). */
     public static final int EXIT_BUG = 70;
 
     private static final Logger log = LoggerFactory.getLogger(SystemEnvironment.class);
@@ -33,7 +36,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
         this(disk, machineClock());
     }
 
-    /** With another clock than the machine's: for experiments. */
+    /** Creates an environment with a custom clock, for experiment mode. */
     public SystemEnvironment(Disk disk, Clock clock) {
         this.disk = disk;
         this.clock = clock;
@@ -61,7 +64,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
         return loop;
     }
 
-    /** The threads of the network: made at the first call, the same ever after. They are the core loops too. */
+    /** Returns the network event loops, which are also the core loops. The first call creates them. */
     public EventLoops network(int threads) {
         EventLoops made = network;
         if (made == null) {
@@ -108,7 +111,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     @Override
     public void halt(int exitCode, String why) {
         try {
-            log.error("Ending at once with exit code {}: {}", exitCode, why);
+            log.error("Halting with exit code {}: {}", exitCode, why);
         } finally {
             Runtime.getRuntime().halt(exitCode);
         }
@@ -127,10 +130,10 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     private Consumer<Throwable> endOn(String name) {
         return bug -> {
             try {
-                log.error("A task of {} threw", name, bug);
-                halt(EXIT_BUG, "a task of " + name + " threw " + bug);
+                log.error("Uncaught exception in {}", name, bug);
+                halt(EXIT_BUG, "uncaught exception in " + name + ": " + bug);
             } finally {
-                // Reached only if logging failed, for example without free memory.
+                // Reached only if logging failed, for example when out of memory.
                 Runtime.getRuntime().halt(EXIT_BUG);
             }
         };

@@ -8,9 +8,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * A platform thread that drains a mailbox. Between two batches of tasks it runs the timers that are due; with nothing to do it
- * parks, and the next giver of a task unparks it. The flag {@code parked} is set before the mailbox is looked at a last time and
- * read after a task was put in, so that one of the two sides always sees the other.
+ * A {@link Loop} on its own platform thread. It runs due timers between batches of tasks, and parks when idle. The
+ * thread sets {@code parked} before its last check of the mailbox, and producers read the flag after adding a task, so
+ * a wake-up is never lost.
  */
 final class ThreadLoop implements Loop {
     private static final int BATCH = 256;
@@ -41,7 +41,7 @@ final class ThreadLoop implements Loop {
         thread.start();
     }
 
-    /** Ends the thread after the task that it runs; what waits is dropped. */
+    /** Stops the thread after the current task. Queued tasks are dropped. */
     void stop() {
         stopped = true;
         LockSupport.unpark(thread);
@@ -166,7 +166,10 @@ final class ThreadLoop implements Loop {
             this.task = task;
         }
 
-        /** Cancelled timers stay in the heap until they are due or are its greater half: removing one costs a walk. */
+        /**
+         * Removal from the heap takes linear time, so cancelled timers stay until they are due or make up more than
+         * half of the heap.
+         */
         @Override
         public void cancel() {
             if (cancelled || !queued) {

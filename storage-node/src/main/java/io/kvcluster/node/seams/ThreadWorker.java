@@ -6,7 +6,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Daemon threads behind a bounded queue; they end when idle for 10 s. A task that throws is a bug and ends the node. */
+/**
+ * A pool of daemon threads with a bounded queue. Threads exit after 10 s of idleness. A task that throws is a bug and
+ * halts the node.
+ */
 final class ThreadWorker implements Environment.Worker {
     private final ThreadPoolExecutor pool;
     private final Consumer<Throwable> onBug;

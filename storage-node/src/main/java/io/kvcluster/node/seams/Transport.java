@@ -1,17 +1,22 @@
 package io.kvcluster.node.seams;
 
 /**
- * Ordered, flow-controlled links between nodes that carry frames of type F. Frames of one link arrive in order or the link
- * breaks; nothing is ever re-sent by the transport. Listener calls of one link come one at a time, on the transport's threads.
+ * Ordered, flow-controlled links between nodes, carrying frames of type F. A link delivers its frames in order or
+ * closes; the transport never resends. The listener callbacks of one link run one at a time, on transport threads.
  */
 public interface Transport<F> {
     /**
-     * Starts to connect; the listener hears {@code opened} or {@code closed}, perhaps before this returns. {@code address}:
-     * host, or host:port when the port is not the common one; {@code bulk} selects the second lane.
+     * Starts connecting. The listener receives {@code opened} or {@code closed}, possibly before this method returns.
+     *
+     * @param address a host, or host:port for a non-default port
+     * @param bulk whether the link is for the bulk lane
      */
     Link<F> connect(String address, boolean bulk, Listener<F> listener);
 
-    /** Gives each incoming link to the acceptor, which answers with its listener. Called once; links that come earlier are refused. */
+    /**
+     * Passes each incoming link to the acceptor, which returns its listener. Call once. Links that arrive earlier are
+     * rejected.
+     */
     void accept(Acceptor<F> acceptor);
 
     interface Acceptor<F> {
@@ -19,37 +24,51 @@ public interface Transport<F> {
     }
 
     interface Link<F> {
-        /** False while the transport's own buffer is full; {@code ready} tells when that ends. Any thread. */
+        /**
+         * Returns false while the transport's send buffer is full. {@link Listener#ready} signals free space.
+         * Thread-safe.
+         */
         boolean isReady();
 
-        /** Hands over a frame. Never blocks. Only within a call of the link's listener. */
+        /** Sends a frame without blocking. Call only from a callback of this link's listener. */
         void send(F frame);
 
-        /** Asks for a call of {@code ready} soon, on the transport's thread: the way to send from elsewhere. Any thread. */
+        /**
+         * Requests a {@link Listener#ready} callback on the transport thread. Other threads use this to send.
+         * Thread-safe.
+         */
         void wake();
 
-        /** Ends the link; both sides hear {@code closed}, the one that accepted it perhaps without the reason. Any thread. */
+        /**
+         * Closes the link. Both sides receive {@code closed}; the accepting side may not receive the reason.
+         * Thread-safe.
+         */
         void close(String why);
 
-        /** Where the other side is, as {@link #connect} would take it; of an accepted link on the common port. */
+        /**
+         * Returns the remote address in the format of {@link #connect}. For an accepted link, the default port is
+         * assumed.
+         */
         String remoteAddress();
 
-        /** The same for somebody elsewhere, who may not be able to resolve the name that was dialled. */
+        /**
+         * Returns the remote address for use by third parties, which may be unable to resolve the dialled host name.
+         */
         default String presentAddress() {
             return remoteAddress();
         }
     }
 
     interface Listener<F> {
-        /** First call, unless the link never opened. */
+        /** The first callback, unless the link fails to open. */
         void opened(Link<F> link);
 
         void received(F frame);
 
-        /** The link can take frames again, or {@code wake} was called. May come without need. */
+        /** The link can accept frames again, or {@link Link#wake} was called. Spurious calls are possible. */
         void ready();
 
-        /** Last call. */
+        /** The last callback. */
         void closed(String why);
     }
 }

@@ -179,7 +179,7 @@ class RingKeeperTest {
         for (int failAt = 0; failAt < 6; failAt++) {
             start(failAt);
             assertThat(keeper.current().table()).isEqualTo(one);
-            assertRefused(offer(two), Cause.NOT_READY, "ring.json could not be made durable", "injected");
+            assertRefused(offer(two), Cause.NOT_READY, "ring.json could not be persisted", "injected");
             assertThat(keeper.current().table()).as("after failure %d", failAt).isEqualTo(one);
             if (failAt == 5) {
                 break; // renamed: whether the name is durable nobody knows, so a restart may find either.
@@ -208,7 +208,7 @@ class RingKeeperTest {
         offer(two);
         start(Integer.MAX_VALUE);
         assertThat(keeper.current().table()).isEqualTo(two);
-        assertRefused(offer(first("a", "b", "c")), Cause.OLDER, "epoch 1 is older than 2");
+        assertRefused(offer(first("a", "b", "c")), Cause.OLDER, "epoch 1 is older than the current epoch 2");
         assertThat(offer(two)).isInstanceOf(Known.class);
     }
 
@@ -271,7 +271,7 @@ class RingKeeperTest {
     @Test
     void aNewStoreThatTheRingDoesNotNameStaysWithoutRingAndCluster() {
         identity.storeId = TestRings.storeId("z");
-        assertRefused(offer(first("a", "b", "c")), Cause.NOT_NAMED, "does not name store " + storeId("z"));
+        assertRefused(offer(first("a", "b", "c")), Cause.NOT_NAMED, "does not list store " + storeId("z"));
         assertThat(keeper.current()).isNull();
         assertThat(identity.clusterId).isEmpty();
         assertThat(keeper.membership()).isInstanceOf(Membership.NotNamed.class);
@@ -290,7 +290,7 @@ class RingKeeperTest {
         assertThat(keeper.membership())
                 .isInstanceOfSatisfying(
                         Membership.NotNamed.class,
-                        membership -> assertThat(membership.why()).contains("no longer names"));
+                        membership -> assertThat(membership.why()).contains("no longer lists"));
         assertThat(heard).hasSize(3).last().isInstanceOf(Membership.NotNamed.class);
     }
 

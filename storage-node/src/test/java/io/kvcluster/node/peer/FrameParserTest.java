@@ -137,6 +137,6 @@ class FrameParserTest {
                 .isEqualTo(frame);
         assertThatThrownBy(() -> method.parseRequest(new ByteArrayInputStream(new byte[] {26, 100, 1})))
                 .isInstanceOf(StatusRuntimeException.class)
-                .hasMessageContaining("these bytes are no message");
+                .hasMessageContaining("failed to parse the protobuf message");
     }
 }

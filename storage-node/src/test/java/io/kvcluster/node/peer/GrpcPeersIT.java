@@ -168,8 +168,8 @@ class GrpcPeersIT {
         GrpcNode b = node("b", "127.0.0.1", 1);
         b.clusterId = "cluster-2";
         a.linkWith(b);
-        await().untilAsserted(() ->
-                assertThat(a.report("b").trouble()).contains("a belongs to cluster id cluster-1, b to cluster-2"));
+        await().untilAsserted(() -> assertThat(a.report("b").trouble())
+                .contains("a belongs to cluster id cluster-1, but b belongs to cluster-2"));
         assertThat(a.askAndWait("b", "k")).isEqualTo("NOT_SENT");
     }
 

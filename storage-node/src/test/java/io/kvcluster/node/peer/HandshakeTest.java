@@ -61,7 +61,7 @@ class HandshakeTest {
         cluster.settled();
         cluster.kill("b");
         cluster.startNode("b", "b", 2);
-        assertThat(refusal("a", "b")).contains("incarnation", "went back from 3 to 2", "must become a new store");
+        assertThat(refusal("a", "b")).contains("incarnation", "decreased from 3 to 2", "must become a new store");
     }
 
     @Test
@@ -70,7 +70,7 @@ class HandshakeTest {
         cluster.startNode("b", "b", 2);
         a.room.targets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 5)));
         cluster.world.runForMillis(200);
-        assertThat(a.report("b").trouble()).contains("went back from 5 to 2");
+        assertThat(a.report("b").trouble()).contains("decreased from 5 to 2");
     }
 
     @Test
@@ -81,7 +81,7 @@ class HandshakeTest {
         cluster.settled();
         cluster.kill("b");
         cluster.startNode("b", "b", 2).durableLsn = 4_999;
-        assertThat(refusal("a", "b")).contains("durable LSN", "went back from 5000 to 4999");
+        assertThat(refusal("a", "b")).contains("durable LSN", "decreased from 5000 to 4999");
     }
 
     @Test
@@ -91,7 +91,7 @@ class HandshakeTest {
         cluster.get("b").durableLsn = 1;
         cluster.world.runForMillis(600);
         assertThat(cluster.get("a").isLinkedWith(cluster.get("b"))).isFalse();
-        assertThat(cluster.get("a").report("b").trouble()).contains("went back");
+        assertThat(cluster.get("a").report("b").trouble()).contains("decreased from");
     }
 
     /** As at a join: a heartbeat is queued already when Hello is said again before it, and what has become durable meanwhile is told first. */
@@ -132,7 +132,7 @@ class HandshakeTest {
         cluster.startNode("c", "b", 1);
         a.room.targets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
         cluster.world.runForMillis(200);
-        assertThat(a.report("b").trouble()).contains("was expected there", storeIdOf("c"));
+        assertThat(a.report("b").trouble()).contains("at this address, but reached store " + storeIdOf("c"));
     }
 
     /** As long as the ring still names the store that it replaced, that one is dialled at its address. */
@@ -151,7 +151,7 @@ class HandshakeTest {
         }
         cluster.world.runForMillis(1_000);
 
-        assertThat(a.report("b").trouble()).contains("was expected there", storeIdOf("c"));
+        assertThat(a.report("b").trouble()).contains("at this address, but reached store " + storeIdOf("c"));
         assertThat(asked).allSatisfy(one -> assertThat(one.heard).hasSize(1));
         assertThat(asked.stream().flatMap(one -> one.heard.stream())).doesNotContain("LOST", "NOT_SENT", "TIMEOUT");
         assertThat(a.room.counters().linksClosed.sum()).isZero();
@@ -167,8 +167,8 @@ class HandshakeTest {
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(strangerSays(hello().setProtocolMin(9).setProtocolMax(10))).contains("protocol 9..10", "1..8");
-        assertThat(strangerSays(hello().setProtocolMin(0).setProtocolMax(0))).contains("nothing in common");
+        assertThat(strangerSays(hello().setProtocolMin(9).setProtocolMax(10))).contains("x supports 9..10", "1..8");
+        assertThat(strangerSays(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
         assertThat(strangerSays(hello().setProtocolMin(1).setProtocolMax(9))).isEqualTo("welcome");
     }
 
@@ -176,8 +176,8 @@ class HandshakeTest {
     void brokenHellosAreRefusedInWords() {
         assertThat(strangerSays(hello().setStoreId(""))).contains("storeId \"\" is not 16 lower-case hex digits");
         assertThat(strangerSays(hello().setStoreId("ABCDEF0123456789"))).contains("not 16 lower-case hex");
-        assertThat(strangerSays(hello().setLane(Lane.LANE_UNSPECIFIED))).contains("no lane");
-        assertThat(strangerSays(PeerFrame.newBuilder().build())).contains("first frame was no Hello");
+        assertThat(strangerSays(hello().setLane(Lane.LANE_UNSPECIFIED))).contains("does not specify a valid lane");
+        assertThat(strangerSays(PeerFrame.newBuilder().build())).contains("first frame has no Hello");
     }
 
     @Test
@@ -187,7 +187,7 @@ class HandshakeTest {
         cluster.world.runForMillis(2_900);
         assertThat(silent.ends).isEmpty();
         cluster.world.runForMillis(300);
-        assertThat(silent.ends).singleElement().asString().contains("no Hello within 3000 ms");
+        assertThat(silent.ends).singleElement().asString().contains("no Hello received within 3000 ms");
     }
 
     @Test

@@ -481,7 +481,7 @@ class RepairSimTest {
     void settingsOutOfBoundsAreNamed() {
         assertThatThrownBy(() -> RepairConfigs.with(Duration.ZERO, Duration.ofHours(3)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("repair.interval PT0S: must be more than nothing");
+                .hasMessage("repair.interval PT0S: must be positive");
     }
 
     private static long hints(RepairCluster cluster) {

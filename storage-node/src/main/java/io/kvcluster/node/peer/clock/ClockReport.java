@@ -1,12 +1,12 @@
 package io.kvcluster.node.peer.clock;
 
 /**
- * How this node's wall clock stands to those of its peers.
+ * The skew between this node's wall clock and those of its peers.
  *
- * @param outOfStep it differs by more than {@code Limits.MAX_CLOCK_OFFSET_MILLIS} from a majority of the members: nothing may be
- *     coordinated here until it does not
- * @param offsetMillis the largest difference to a peer; positive when the peer's clock is ahead; 0 when no peer is heard
- * @param message a sentence for people; empty while all clocks are close
+ * @param outOfStep whether the clock differs from a majority of the members by more than {@code
+ *     Limits.MAX_CLOCK_OFFSET_MILLIS}; the node must not coordinate requests while this is true
+ * @param offsetMillis the largest offset of any peer, positive if the peer is ahead; 0 if no peer is reachable
+ * @param message human-readable description; empty while all clocks are close
  */
 public record ClockReport(boolean outOfStep, long offsetMillis, String message) {
     static final ClockReport UNKNOWN = new ClockReport(false, 0, "");

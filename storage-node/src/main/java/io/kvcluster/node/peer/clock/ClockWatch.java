@@ -14,29 +14,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the clocks of this node and its peers (ADR 25). Heartbeats tell wall clocks: {@link MembersClock} is held near their middle, and
- * a node whose own clock is far from it stops coordinating and says so, until it agrees again. Frames tell the HLC: one that a
- * majority has reached is taken, however far ahead of the clocks it is. On the peer loop.
+ * Compares the clocks of this node and its peers (ADR 25). Runs on the peer loop.
+ *
+ * <p>Heartbeats carry wall-clock times. {@link MembersClock} is kept close to their median, and a node whose wall clock
+ * is far from the median stops coordinating requests until it agrees again. Frames carry HLC timestamps. A timestamp
+ * that a majority has reached is accepted, however far it is ahead of the wall clocks.
  */
 public final class ClockWatch {
-    /** A difference that is told in the log, and that the time of stamps may have to the middle; far below what stops anything. */
+    /**
+     * The offset above which a warning is logged, and the maximum distance of the corrected clock from the median. Well
+     * below the skew that stops coordination.
+     */
     static final long WARN_MILLIS = 500;
 
-    /** The age up to which a peer's clock counts. */
+    /** Maximum age of a usable clock sample. */
     private static final long FRESH_NANOS = 5_000_000_000L;
 
-    /** A node that hears no peer for so long after its first ring follows its own clock. */
+    /** If the first comparison is still inconclusive this long after the first ring, the node uses its own clock. */
     private static final long ALONE_NANOS = 2_000_000_000L;
 
     /**
-     * While a majority is heard, a majority decides which HLC is accepted. After so long without one, half of the peers that are heard
-     * decide: else two nodes that are left would never work together.
+     * Normally a majority of the members determines the accepted HLC. After this long without a majority, half of the
+     * reachable nodes suffice. Otherwise two surviving nodes might reject each other's frames forever.
      */
     private static final long PATIENCE_NANOS = 10_000_000_000L;
 
     private static final Logger log = LoggerFactory.getLogger(ClockWatch.class);
 
-    /** The last times that one peer told, and when. The greatest difference to the own clock counts: a heartbeat that was late shows less. */
+    /**
+     * The recent clock samples of one peer. The highest offset is used, because network delay can only lower a sample.
+     */
     public static final class Samples {
         private static final int KEPT = 5;
 
@@ -47,13 +54,13 @@ public final class ClockWatch {
         private long hlcHeardNanos;
         boolean warned;
 
-        /** Frames that were refused count too. */
+        /** Records the HLC of a frame, including a rejected frame. */
         void showed(long hlc, long nowNanos) {
             greatestHlc = Math.max(greatestHlc, hlc);
             hlcHeardNanos = nowNanos;
         }
 
-        /** The peer's greatest HLC; empty when it was not heard lately. */
+        /** Returns the peer's highest HLC, or empty if there is no recent sample. */
         OptionalLong hlc(long nowNanos) {
             return greatestHlc == 0 || nowNanos - hlcHeardNanos > FRESH_NANOS
                     ? OptionalLong.empty()
@@ -67,7 +74,7 @@ public final class ClockWatch {
             last.addLast(new Sample(theirMillis - nowNanos / 1_000_000, nowNanos));
         }
 
-        /** The peer's clock minus the own one; empty when the peer was not heard lately. */
+        /** Returns the peer's clock minus the local clock, or empty if there is no recent sample. */
         Optional<Long> offset(long wallMillis, long nowNanos) {
             return last.stream()
                     .filter(sample -> nowNanos - sample.heardNanos <= FRESH_NANOS)
@@ -95,34 +102,35 @@ public final class ClockWatch {
         this.undecidedNanos = clock.nanos();
     }
 
-    /** Any thread. */
+    /** Returns the result of the latest comparison. Thread-safe. */
     public ClockReport report() {
         return report;
     }
 
-    /** A peer's clock, by its heartbeat. */
+    /** Records the wall-clock time from a peer's heartbeat. */
     public void heard(ClockPeer peer, long theirMillis) {
-        if (theirMillis > 0) { // 0: an older version that does not tell its clock
+        if (theirMillis > 0) { // Older releases do not report their clock and send 0.
             peer.clockSamples().add(theirMillis, clock.nanos());
         }
     }
 
     /**
-     * False from the first ring with three members or more until the others' clocks are known: a node that comes back with a fast clock must
-     * not decide by it, for its HLC would be ahead of all others afterwards. Any thread.
+     * Returns false from the first ring with at least three members until the peers' clocks are known. A node that
+     * restarts with a fast clock must not issue timestamps from it, or its HLC would stay ahead of all others.
+     * Thread-safe.
      */
     public boolean isCompared() {
         return compared;
     }
 
-    /** As {@link #isCompared}, but also false before the first ring with peers has been seen. Any thread. */
+    /** Like {@link #isCompared}, but also false until a ring with peers has been seen. Thread-safe. */
     public boolean isComparedWithPeers() {
         return hadPeers && compared;
     }
 
     /**
-     * The HLC of a frame. It is at least the wall clock that its sender follows. So it tells alone, before any heartbeat, whether the sender's
-     * clock is so far behind that it refuses our frames.
+     * Records the HLC of a frame. The HLC is never behind the sender's corrected clock. Even before the first
+     * heartbeat, it therefore shows whether the sender is so far behind that it rejects our frames.
      */
     public void showed(ClockPeer peer, long stamp) {
         long nowNanos = clock.nanos();
@@ -139,7 +147,7 @@ public final class ClockWatch {
         long wallMillis = clock.wallMillis();
         List<Long> offsets = new ArrayList<>(List.of(0L));
         List<Long> stamps = new ArrayList<>(List.of(hlc.current()));
-        List<Long> first = new ArrayList<>(offsets); // and of peers of which only an HLC is known: they are not behind
+        List<Long> first = new ArrayList<>(offsets); // Peers with only an HLC sample count as 0: they are not behind.
         int members = 1;
         for (ClockPeer peer : peers) {
             if (peer.isStranger()) {
@@ -182,7 +190,10 @@ public final class ClockWatch {
         }
     }
 
-    /** A node that starts late accepts the HLC that the others have. It may be ahead of all clocks, if one of them once was wrong. */
+    /**
+     * Lets a node that starts late accept the other members' HLC, which can be ahead of all wall clocks if one of them
+     * was once wrong.
+     */
     private void agree(List<Long> stamps, int members, long nowNanos) {
         stamps.sort(Comparator.reverseOrder());
         if (stamps.size() > members / 2) {
@@ -205,13 +216,13 @@ public final class ClockWatch {
         String message = outOfStep
                 ? "the clock of this node differs by more than " + Limits.MAX_CLOCK_OFFSET_MILLIS + " ms from " + apart
                         + " of the " + (members - 1) + " other members (by " + largest
-                        + " ms): it coordinates nothing until they agree"
+                        + " ms); it does not coordinate requests until the clocks are synchronized"
                 : Math.abs(largest) > WARN_MILLIS ? "the clock of a peer differs by " + largest + " ms" : "";
         report = new ClockReport(outOfStep, largest, message);
         if (outOfStep && !before.outOfStep()) {
             log.error("event=clock-skew {}", message);
         } else if (!outOfStep && before.outOfStep()) {
-            log.info("event=clock-skew-over the clocks agree again; this node coordinates");
+            log.info("event=clock-skew-over the clocks are synchronized; this node coordinates requests again");
         }
     }
 
@@ -219,7 +230,7 @@ public final class ClockWatch {
         boolean far = Math.abs(millis) > WARN_MILLIS;
         if (far && !peer.clockSamples().warned) {
             log.warn(
-                    "event=clock-drift peer={} offsetMillis={} : synchronize the clocks, from {} ms on the node that is wrong coordinates nothing",
+                    "event=clock-drift peer={} offsetMillis={} : synchronize the clocks; a node whose clock is off by more than {} ms stops coordinating requests",
                     peer.name(),
                     millis,
                     Limits.MAX_CLOCK_OFFSET_MILLIS);

@@ -1,16 +1,25 @@
 package io.kvcluster.node.peer.clock;
 
-/** The node's hybrid logical clock, as far as frames touch it. Any thread. */
+/** The operations on the node's hybrid logical clock that the peer network needs. Thread-safe. */
 public interface HlcObserver {
-    /** The value that an outgoing frame carries: at least every stamp given so far. */
+    /** Returns the HLC for an outgoing frame. It is at least as high as every timestamp issued so far. */
     long current();
 
-    /** Moves the clock past a received value. False, and nothing moves, when it does not {@link #accepts accept} that. */
+    /**
+     * Advances the clock past a received timestamp. Returns false and changes nothing if the timestamp is not {@link
+     * #accepts accepted}.
+     */
     boolean tryObserve(long hlc);
 
-    /** Whether the value is near the time of the members, or near one that they agreed on, or moves nothing. */
+    /**
+     * Returns true if the timestamp is close to the corrected time or to an {@link #agreed agreed} timestamp, or would
+     * not advance the clock.
+     */
     boolean accepts(long hlc);
 
-    /** So far the HLC of a majority of the members has come: what is near that is accepted, wherever the wall clocks are. */
+    /**
+     * Records a timestamp that a majority of the members has reached. Timestamps close to it are accepted regardless of
+     * the wall clocks.
+     */
     void agreed(long hlc);
 }

@@ -4,8 +4,9 @@ import io.kvcluster.node.seams.Clock;
 import java.util.function.LongSupplier;
 
 /**
- * The time of this node's stamps: its wall clock, held near the median of its peers' wall clocks (ADR 25). Between two comparisons of
- * {@link ClockWatch} it follows the monotonic clock, so that a wall clock that jumps moves no stamp before it was compared. Any thread.
+ * The physical time source for HLC timestamps: the local wall clock, corrected to stay close to the median of the
+ * members' clocks (ADR 25). Between comparisons by {@link ClockWatch} it follows the monotonic clock, so a wall-clock
+ * jump cannot affect timestamps before it has been checked. Thread-safe.
  */
 public final class MembersClock implements LongSupplier {
     private final Clock clock;
@@ -16,13 +17,13 @@ public final class MembersClock implements LongSupplier {
         correct(0);
     }
 
-    /** Milliseconds since 1970. */
+    /** Returns the corrected time in milliseconds since the Unix epoch. */
     @Override
     public long getAsLong() {
         return clock.nanos() / 1_000_000 + aheadOfMonotonic;
     }
 
-    /** @param millis to add to the wall clock of now */
+    /** @param millis the offset to add to the current wall-clock time */
     void correct(long millis) {
         aheadOfMonotonic = clock.wallMillis() + millis - clock.nanos() / 1_000_000;
     }

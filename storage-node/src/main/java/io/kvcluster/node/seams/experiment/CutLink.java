@@ -6,14 +6,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link whose frames wait while they are cut off or slow. It stands between the real link, whose listener it is, and the owner,
- * whose link it is. Both queues belong to the real link's thread; what wakes them goes through {@link #wake}. An end travels like a
- * frame: it does not get through a cut.
+ * Wraps a link and holds back its frames during a network partition or an injected delay. It acts as the listener of
+ * the real link and as the link of the owner. Both queues belong to the real link's thread; other threads use {@link
+ * #wake}. Like a frame, a close does not cross a partition.
  */
 final class CutLink<F> implements Transport.Link<F>, Transport.Listener<F> {
-    /** Waiting to be sent: more, and the link is not ready. */
+    /** The link is not ready while at least this many bytes wait to be sent. */
     private static final long READY_BELOW_BYTES = 512 * 1024;
-    /** Received and waiting: more, and the link breaks. */
+    /** The link closes if more than this many received bytes are held back. */
     private static final long MOST_RECEIVED_BYTES = 64L * 1024 * 1024;
 
     private final CutTransport<F> transport;
@@ -41,13 +41,16 @@ final class CutLink<F> implements Transport.Link<F>, Transport.Listener<F> {
         owner = listener;
     }
 
-    /** Came in while we are cut off: as if its first packet were lost. It ends when the cut does, for the other side to try again. */
+    /**
+     * Ignores a link accepted during a partition, as if its first packet had been lost. The link closes when the
+     * partition heals, so that the peer redials.
+     */
     void ignore() {
         ended.set(true);
         closeWhy = "connection timed out";
     }
 
-    /** On the transport's loop. */
+    /** Called on the transport's loop. */
     void faultsChanged() {
         Faults faults = transport.faults();
         Transport.Link<F> link = real;
@@ -75,7 +78,7 @@ final class CutLink<F> implements Transport.Link<F>, Transport.Listener<F> {
         }
     }
 
-    // --- the owner's link
+    // --- Link methods, called by the owner
 
     @Override
     public boolean isReady() {
@@ -122,7 +125,7 @@ final class CutLink<F> implements Transport.Link<F>, Transport.Listener<F> {
         return link == null ? host : link.remoteAddress();
     }
 
-    // --- the real link's listener
+    // --- Listener methods, called by the real link
 
     @Override
     public void opened(Transport.Link<F> link) {
@@ -143,7 +146,7 @@ final class CutLink<F> implements Transport.Link<F>, Transport.Listener<F> {
         drainReceived();
         Transport.Link<F> link = real;
         if (received.bytes > MOST_RECEIVED_BYTES && link != null) {
-            link.close("more than " + MOST_RECEIVED_BYTES + " bytes wait for the end of a cut");
+            link.close("more than " + MOST_RECEIVED_BYTES + " bytes were held back by an injected network partition");
         }
     }
 
@@ -174,10 +177,10 @@ final class CutLink<F> implements Transport.Link<F>, Transport.Listener<F> {
         if (closeWhy != null || !transport.faults().losesFrom(host)) {
             finish(why);
         }
-        // else: the owner does not hear it before the cut ends, or gives the link up itself
+        // Otherwise the owner is notified when the partition heals or when it closes the link itself.
     }
 
-    // --- what waits
+    // --- queued frames
 
     private void add(Waiting<F> waiting, F frame) {
         long due = transport.nanos() + transport.faults().delayNanos(host);
@@ -198,7 +201,7 @@ final class CutLink<F> implements Transport.Link<F>, Transport.Listener<F> {
         }
     }
 
-    /** If it is not, the link is woken when it will be. */
+    /** Returns true if the first frame is due. Otherwise schedules a wake-up for its due time. */
     private boolean isDue(Waiting<F> waiting) {
         if (waiting.isEmpty()) {
             return false;
@@ -216,11 +219,11 @@ final class CutLink<F> implements Transport.Link<F>, Transport.Listener<F> {
         return left <= 0;
     }
 
-    /** Frames in their order, with the time at which each may go on. */
+    /** A queue of frames with their due times. */
     private static final class Waiting<F> {
         private final ArrayDeque<Frame<F>> frames = new ArrayDeque<>();
         private volatile long bytes;
-        /** A wake-up for the first frame is on its way. */
+        /** Whether a wake-up is scheduled for the first frame. */
         private volatile boolean wakes;
 
         private record Frame<F>(F frame, int bytes, long dueNanos) {}
@@ -233,13 +236,13 @@ final class CutLink<F> implements Transport.Link<F>, Transport.Listener<F> {
             return frames.element().dueNanos();
         }
 
-        @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+        @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
         void add(F frame, int size, long dueNanos) {
             frames.add(new Frame<>(frame, size, dueNanos));
             bytes += size;
         }
 
-        @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+        @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
         F take() {
             Frame<F> first = frames.remove();
             bytes -= first.bytes();

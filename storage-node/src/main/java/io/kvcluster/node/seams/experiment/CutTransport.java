@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * A network that may lose or slow down what goes between this node and some peers. As with TCP, nothing on a link is lost
- * while it stands: what is cut off waits, and arrives late when the cut heals before either end has given the link up. Links that are
- * opened meanwhile hang until the dialler's patience ends.
+ * A transport that injects network partitions and delays between this node and selected peers. As with TCP, an open
+ * link loses nothing: blocked frames arrive late if the partition heals before either side closes the link. A
+ * connection attempt during a partition hangs until it times out.
  */
 final class CutTransport<F> implements Transport<F> {
-    /** As long as the real transport tries. */
+    /** Equal to the connect timeout of the real transport. */
     private static final long CONNECT_TIMEOUT_NANOS = 2_000_000_000L;
 
     private final Transport<F> real;
@@ -66,7 +66,7 @@ final class CutTransport<F> implements Transport<F> {
         });
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     void faultsChanged() {
         loop.post(() -> new ArrayList<>(links).forEach(CutLink::faultsChanged));
     }
@@ -95,7 +95,7 @@ final class CutTransport<F> implements Transport<F> {
         return size.applyAsInt(frame);
     }
 
-    /** Of host, host:port, or [v6]:port. */
+    /** Extracts the host from host, host:port or [IPv6]:port. */
     static String hostOf(String address) {
         int colon = address.lastIndexOf(':');
         boolean port = colon > 0 && address.indexOf(':') == colon || address.startsWith("[");

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Experiment mode of one node. The fault file is read at the start and then looked at twenty times a second; without it the node
- * is healthy. What is in force is written to a file beside it, named {@code .applied}, so that whoever makes a fault knows when it
- * holds. A file that cannot be understood changes nothing, and is said loudly.
+ * Runs experiment mode for one node. The fault file is read at startup and then polled every 50 ms; a missing file
+ * means no faults. The active faults are written to a sibling file with the suffix {@code .applied}, so that a test can
+ * tell when they take effect. An invalid file is logged as an error and changes nothing.
  */
 public final class Experiment {
     private static final Logger LOG = LoggerFactory.getLogger(Experiment.class);
@@ -39,12 +39,12 @@ public final class Experiment {
         this.inForce = new InForce(Faults.parse(lastText), real.nanos());
     }
 
-    /** @throws IOException when the file is there and cannot be read or understood */
+    /** @throws IOException if the file exists but is unreadable or invalid */
     public static Experiment watching(Path file, Clock real) throws IOException {
         try {
             Experiment experiment = new Experiment(file, real);
             LOG.warn(
-                    "event=experiment-mode file={}: THIS NODE SUFFERS FAULTS ON PURPOSE; never with data that matters",
+                    "event=experiment-mode file={}: FAULT INJECTION IS ENABLED; do not use this node for real data",
                     file);
             experiment.say();
             return experiment;
@@ -57,7 +57,7 @@ public final class Experiment {
         return new WrongClock(real, () -> inForce);
     }
 
-    /** Before {@link #start}. */
+    /** Wraps the disk. Call before {@link #start}. */
     public Disk disk(Disk disk) {
         PowerLossDisk powered =
                 new PowerLossDisk(disk, () -> inForce.faults().powerCuts().isPresent());
@@ -66,10 +66,10 @@ public final class Experiment {
     }
 
     /**
-     * Before {@link #start}.
+     * Wraps the transport. Call before {@link #start}.
      *
-     * @param loop where links end that the real transport does not know of
-     * @param size of a frame in bytes
+     * @param loop runs timers, and closes links that never reached the real transport
+     * @param size returns a frame's size in bytes
      */
     public <F> Transport<F> transport(Transport<F> transport, Loop loop, ToIntFunction<F> size) {
         CutTransport<F> cut = new CutTransport<>(transport, () -> inForce.faults(), real, loop, size);
@@ -77,7 +77,7 @@ public final class Experiment {
         return cut;
     }
 
-    /** Watches the file from now on, on this loop, which may block. */
+    /** Starts polling the file on the given loop, which must be allowed to block. */
     public void start(Loop loop) {
         loop.post(() -> look(loop));
     }

@@ -11,16 +11,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The faults that a node suffers at the moment, as its fault file says. The file has lines {@code name=value}; what it does not
- * name is healthy.
+ * The faults specified by a fault file. The file has {@code name=value} lines; an omitted name means no fault.
  *
- * @param clockOffsetMillis {@code clock.offset-millis}: added to the wall clock; a change is a jump
- * @param clockDriftPpm {@code clock.drift-ppm}: by how much the wall clock runs too fast, from the moment this was read
- * @param cut {@code peers.cut}: which way nothing gets through
- * @param delayMillis {@code peers.delay-millis}: how much longer each frame takes, each way
- * @param hosts {@code peers.hosts}: which peers cut and delay are about, by address; empty, written {@code *}: all
- * @param freeBytes {@code disk.free-bytes}: the disk has no more than this to give; empty: what it really has
- * @param powerCuts {@code disk.power-cuts}: while it is set, the disk tracks writes that are not forced; raising it cuts the power
+ * @param clockOffsetMillis {@code clock.offset-millis}: added to the wall clock; changing it makes the clock jump
+ * @param clockDriftPpm {@code clock.drift-ppm}: how much too fast the wall clock runs, starting when the file is read
+ * @param cut {@code peers.cut}: the direction in which traffic is blocked
+ * @param delayMillis {@code peers.delay-millis}: delay added to each frame in each direction
+ * @param hosts {@code peers.hosts}: addresses of the peers that are blocked or delayed; empty ({@code *} in the file)
+ *     means all
+ * @param freeBytes {@code disk.free-bytes}: upper limit on free disk space; empty means no limit
+ * @param powerCuts {@code disk.power-cuts}: while set, the disk tracks unsynced writes; increasing it simulates a power
+ *     loss
  */
 record Faults(
         long clockOffsetMillis,
@@ -47,9 +48,9 @@ record Faults(
 
     enum Cut {
         NONE,
-        /** What the node sends is lost. */
+        /** Outgoing traffic is blocked. */
         TO,
-        /** What is sent to the node is lost. */
+        /** Incoming traffic is blocked. */
         FROM,
         BOTH
     }
@@ -58,7 +59,7 @@ record Faults(
         hosts = Set.copyOf(hosts);
     }
 
-    /** @throws IllegalArgumentException with a sentence that names field, value and rule */
+    /** @throws IllegalArgumentException if the text is invalid; the message names the field, the value and the rule */
     static Faults parse(String text) {
         Properties lines = new Properties();
         try {
@@ -68,7 +69,7 @@ record Faults(
         }
         for (String name : lines.stringPropertyNames()) {
             if (!NAMES.contains(name)) {
-                throw new IllegalArgumentException(name + " is no fault: known are " + NAMES);
+                throw new IllegalArgumentException(name + " is not a known fault; valid names are " + NAMES);
             }
         }
         return new Faults(
@@ -93,7 +94,7 @@ record Faults(
                 return number;
             }
         } catch (NumberFormatException notOne) {
-            // said below, together with what is out of range
+            // Reported below, like an out-of-range value.
         }
         throw new IllegalArgumentException(
                 name + " is \"" + value + "\": it must be a whole number from " + min + " to " + max);
@@ -115,7 +116,7 @@ record Faults(
                 Arrays.stream(value.split(",", -1)).map(String::strip).collect(Collectors.toSet());
         if (hosts.contains("") || hosts.contains("*")) {
             throw new IllegalArgumentException(
-                    "peers.hosts is \"" + value + "\": it must be * or addresses with commas between them");
+                    "peers.hosts is \"" + value + "\": it must be * or a comma-separated list of addresses");
         }
         return hosts;
     }
@@ -128,7 +129,7 @@ record Faults(
         return (cut == Cut.FROM || cut == Cut.BOTH) && concerns(host);
     }
 
-    /** Nothing that needs an answer comes about. */
+    /** Returns true if either direction is blocked, so that no round trip can complete. */
     boolean separates(String host) {
         return cut != Cut.NONE && concerns(host);
     }

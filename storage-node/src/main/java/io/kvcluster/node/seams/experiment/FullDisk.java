@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * A disk with no more free bytes than a fault leaves it: it tells so, and refuses files and growth beyond. What is allocated
- * already can be written, as on a real one. Files that a library maps for itself are not under its control.
+ * A disk with an injected limit on free space. It reports the limit and rejects file creation or growth beyond it. As
+ * on a real disk, allocated space stays writable. Files that a library maps itself are not affected.
  */
 final class FullDisk implements Disk {
     private final Disk real;

@@ -1,4 +1,4 @@
 package io.kvcluster.node.seams.experiment;
 
-/** The faults of the moment, and since when. */
+/** The active faults and the monotonic time at which they took effect. */
 record InForce(Faults faults, long sinceNanos) {}

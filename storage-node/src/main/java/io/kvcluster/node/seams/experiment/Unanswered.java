@@ -3,7 +3,7 @@ package io.kvcluster.node.seams.experiment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.Transport;
 
-/** A link dialled into the void: nobody refuses and nobody answers. */
+/** A link dialled during a network partition. It is neither accepted nor rejected, and eventually times out. */
 final class Unanswered<F> implements Transport.Link<F> {
     private final Loop loop;
     private final String address;
@@ -16,7 +16,7 @@ final class Unanswered<F> implements Transport.Link<F> {
         this.owner = owner;
     }
 
-    /** On the loop. */
+    /** Call on the loop. */
     void end(String why) {
         if (!ended) {
             ended = true;

@@ -3,7 +3,10 @@ package io.kvcluster.node.seams.experiment;
 import io.kvcluster.node.seams.Clock;
 import java.util.function.Supplier;
 
-/** A wall clock that is ahead, behind or drifting. The monotonic one is right: no real machine's goes wrong by seconds. */
+/**
+ * A wall clock with an injected offset and drift. The monotonic clock is unchanged, because real monotonic clocks do
+ * not err by seconds.
+ */
 final class WrongClock implements Clock {
     private static final long MILLION = 1_000_000;
 

@@ -52,11 +52,11 @@ class FaultsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            clock.offset=5          | clock.offset is no fault: known are
+            clock.offset=5          | clock.offset is not a known fault; valid names are
             clock.offset-millis=soon| clock.offset-millis is "soon": it must be a whole number from
             peers.delay-millis=-1   | peers.delay-millis is "-1": it must be a whole number from 0 to 60000
             peers.cut=some          | peers.cut is "some": it must be none, to, from or both
-            peers.hosts=a,,b        | peers.hosts is "a,,b": it must be * or addresses with commas
+            peers.hosts=a,,b        | peers.hosts is "a,,b": it must be * or a comma-separated list of addresses
             disk.free-bytes=-5      | disk.free-bytes is "-5": it must be a whole number from 0
             disk.power-cuts=once    | disk.power-cuts is "once": it must be a whole number from 0
             """)
