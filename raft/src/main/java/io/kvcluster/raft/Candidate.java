@@ -5,14 +5,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wants to lead. It asks first whether it would be elected, which changes nothing anywhere (pre-vote, section 9.6 of the thesis): a
- * replica that is cut off does not disturb the others when it is back.
+ * A replica that campaigns for leadership. It starts with a pre-vote (section 9.6 of the thesis), which changes no
+ * state, so a partitioned replica does not disrupt the group when it returns.
  */
 final class Candidate implements Role {
     private final Group group;
-    /** It only asks. */
+    /** True during the pre-vote, false during the real election. */
     private final boolean asks;
-    /** The write with its own vote. */
+    /** The disk write that persists this replica's vote for itself. */
     private final long ownVote;
 
     private int patience;
@@ -77,7 +77,7 @@ final class Candidate implements Role {
         return waited < patience ? this : asks(group);
     }
 
-    /** It would vote for this replica now. When it was asked before, it may still have been content. */
+    /** Retries the pre-vote on the next tick: the other replica may have refused only because it still had a leader. */
     @Override
     public void laggardAsks() {
         if (asks) {
@@ -85,7 +85,10 @@ final class Candidate implements Role {
         }
     }
 
-    /** All would have voted for it, so somebody else stood at the same moment: nobody leads, and only the time between candidates is left. */
+    /**
+     * A rejection after a successful pre-vote means a split vote. There is no leader, so retry without waiting for a
+     * full election timeout.
+     */
     private void standAgainSoon() {
         patience = Math.min(patience, waited + 1 + Follower.patience(group) - group.config.election());
     }

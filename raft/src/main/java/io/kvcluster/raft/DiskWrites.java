@@ -4,11 +4,11 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 
-/** Appends that are on their way to the disk, and messages that rest on them. */
+/** Tracks disk writes in flight and the messages that must wait for them. */
 final class DiskWrites {
     /**
-     * @param last index of the last entry that is durable when this write is
-     * @param begun tick in which it was begun
+     * @param last the durable log index once this write completes
+     * @param begun the tick at which the write started
      */
     private record Write(long number, long last, long begun) {}
 
@@ -20,17 +20,17 @@ final class DiskWrites {
     private long done;
     private long durable;
 
-    /** @param durable index of the last entry that the disk had at the start */
+    /** @param durable the last durable log index at startup */
     DiskWrites(long durable) {
         this.durable = durable;
     }
 
-    /** Index up to which the entries of the log are on the disk. */
+    /** The last log index that is durable. */
     long durable() {
         return durable;
     }
 
-    /** The number of the write that was begun last. */
+    /** The sequence number of the most recently started write. */
     long latest() {
         return begun;
     }
@@ -44,7 +44,7 @@ final class DiskWrites {
         return begun;
     }
 
-    /** Entries from this index on are void, also where a write of them is still under way. */
+    /** Discards entries from this index on, including those whose write is still in flight. */
     void cut(long from) {
         durable = Math.min(durable, from - 1);
         for (int i = underWay.size(); i > 0; i--) {
@@ -56,13 +56,14 @@ final class DiskWrites {
     void done(long number) {
         Write write = underWay.poll();
         if (write == null || write.number() != number) {
-            throw new IllegalStateException("write " + number + " is told as durable, but the next one is " + write);
+            throw new IllegalStateException(
+                    "write " + number + " was reported durable, but the oldest write in flight is " + write);
         }
         done = number;
         durable = Math.max(durable, write.last());
     }
 
-    /** Whether a write has been under way for longer than so many ticks. */
+    /** Whether a write has been in flight for more than the given number of ticks. */
     boolean hangs(long now, int ticks) {
         Write oldest = underWay.peek();
         return oldest != null && now - oldest.begun() > ticks;
@@ -72,7 +73,7 @@ final class DiskWrites {
         waiting.add(new Waiting(number, to, message));
     }
 
-    /** Messages whose writes are durable, in the order in which they were given. */
+    /** Sends, in their original order, the messages whose writes are durable. */
     void release(BiConsumer<String, Message> send) {
         for (int i = waiting.size(); i > 0; i--) {
             Waiting next = waiting.remove();

@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What the host has to do, in the order of the list that {@link Raft#step} returns. */
+/** An action for the host. Effects must be executed in the order in which {@link Raft#step} returns them. */
 public sealed interface Effect {
     /**
-     * One append to the host's log, with everything in it or nothing. An error ends the process: nobody knows what a second try would
-     * make durable.
+     * One atomic append to the host's log. A write error must stop the process, because the state of the disk after a
+     * retry is unknown.
      *
-     * @param number for {@link Event.Persisted}; grows by one
-     * @param vote for whom this replica voted in the term; null for nobody
-     * @param start the place before the first entry that counts
-     * @param cutFrom entries from this index on are void; 0 for none
-     * @param first index of the first new entry, when there are any
+     * @param number sequence number to report in {@link Event.Persisted}; increases by one
+     * @param vote the candidate that this replica voted for in the term, or null
+     * @param start the position before the first retained entry
+     * @param cutFrom discard existing entries from this index on; 0 for none
+     * @param first index of the first new entry, if there is one
      */
     record Persist(
             long number,
@@ -31,7 +31,7 @@ public sealed interface Effect {
             entries = List.copyOf(entries);
         }
 
-        /** Only the entries differ. */
+        /** Whether both writes have the same hard state, so that only their entries differ. */
         public boolean promisesTheSame(Persist other) {
             return term.equals(other.term)
                     && Objects.equals(vote, other.vote)
@@ -43,24 +43,24 @@ public sealed interface Effect {
 
     record Send(String to, Message message) implements Effect {}
 
-    /** Entries up to this index are committed: apply them. */
+    /** Apply the committed entries up to this index. */
     record Commit(long upTo) implements Effect {}
 
-    /** The operations may read as soon as entries up to this index are applied. */
+    /** The reads with these tokens may proceed once the entries up to this index are applied. */
     record Readable(long index, List<Long> tokens) implements Effect {
         public Readable {
             tokens = List.copyOf(tokens);
         }
     }
 
-    /** This replica cannot confirm these reads: whoever leads now can. */
+    /** This replica cannot confirm these reads. They must be retried on the current leader. */
     record Lost(List<Long> tokens) implements Effect {
         public Lost {
             tokens = List.copyOf(tokens);
         }
     }
 
-    /** The entries of a {@link Event.Propose} are not in the log, and never will be. */
+    /** The entries of an {@link Event.Propose} were not appended and never will be. */
     record Refused(Why why) implements Effect {
         public enum Why {
             NOT_THE_LEADER,
@@ -68,9 +68,9 @@ public sealed interface Effect {
         }
     }
 
-    /** Get from the peer the records as they are at this place, or later. */
+    /** Start a state transfer: fetch the peer's records as of this position or later. */
     record Copy(String from, Place upTo) implements Effect {}
 
-    /** Who leads in the present term; null while nobody is known to. */
+    /** The leader or the term changed. The peer is null while no leader is known. */
     record Leader(@Nullable String peer, Term term) implements Effect {}
 }

@@ -1,9 +1,9 @@
 package io.kvcluster.raft;
 
 /**
- * What the core knows of an entry.
+ * The metadata of a log entry.
  *
- * @param bytes 0 for the entry with which a leader begins its term: it has no record
+ * @param bytes payload size; 0 for the no-op entry with which a leader starts its term
  */
 public record Entry(Term term, int bytes) {
     @Override

@@ -3,48 +3,48 @@ package io.kvcluster.raft;
 import java.util.List;
 import java.util.Set;
 
-/** What happened, for {@link Raft#step}. */
+/** An input to {@link Raft#step}. */
 public sealed interface Event {
-    /** Time goes on by one tick ({@link RaftConfig}). */
+    /** One tick has elapsed. All timeouts in {@link RaftConfig} count ticks. */
     record Tick() implements Event {}
 
     record Received(String from, Message message) implements Event {}
 
-    /** What was sent to the peer lately may not have arrived. */
+    /** The connection to the peer broke, so recent messages may be lost. */
     record LinkLost(String peer) implements Event {}
 
-    /** Entries for the log, by their sizes in bytes. */
+    /** Proposes entries, given by their sizes in bytes. */
     record Propose(List<Integer> sizes) implements Event {
         public Propose {
             sizes = List.copyOf(sizes);
         }
     }
 
-    /** From which index on may the operation with this token read? */
+    /** Requests a read index (section 6.4 of the thesis) for the read with this token. */
     record Read(long token) implements Event {}
 
-    /** The host asked the member on its own whether it still follows, and heard no yes: reads ask everybody for now. */
+    /** The peer did not confirm a leadership check that the host sent itself. Reads query all members for now. */
     record Silent(String peer) implements Event {}
 
-    /** Somebody else is to lead. */
+    /** Transfers leadership to the peer. */
     record Transfer(String peer) implements Event {}
 
-    /** What a {@link Effect.Persist} asked for is durable. */
+    /** The {@link Effect.Persist} with this number is durable. */
     record Persisted(long number) implements Event {}
 
-    /** The records of a {@link Effect.Copy} are here, durably. */
+    /** The state transfer requested by an {@link Effect.Copy} is complete and durable. */
     record Copied(Place upTo) implements Event {}
 
-    /** Somebody waits for a leader, and this replica is the one to stand now, not when its patience ends. */
+    /** A client is waiting and no leader is known: campaign now instead of at the election timeout. */
     record Wanted() implements Event {}
 
-    /** The host wants to give up entries up to this index, which it has applied. */
+    /** Compacts the log up to this index, which the host has applied. */
     record Dropped(long upTo, Lacking lacking) implements Event {}
 
-    /** Who may lack entries that are given up, and needs a copy then. */
+    /** The members that compaction may leave behind. They then need a state transfer. */
     enum Lacking {
         NOBODY,
-        /** Members that were not heard lately. */
+        /** Members that have not responded recently. */
         THE_SILENT,
         ANYBODY
     }
@@ -56,6 +56,6 @@ public sealed interface Event {
         }
     }
 
-    /** A ring that changes the group. */
+    /** The ring changed the group's membership. */
     record Changed(Members members) implements Event {}
 }

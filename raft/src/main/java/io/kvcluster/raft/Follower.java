@@ -3,26 +3,26 @@ package io.kvcluster.raft;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes what the leader sends, and stands for election when none is heard. Learners only take. */
+/** Appends the leader's entries, and campaigns when the election timeout expires. A learner never campaigns. */
 final class Follower implements Role {
     private final Group group;
     private final @Nullable String leader;
     private final int patience;
     private int quiet;
-    /** Somebody else stands and has this replica's vote: it gets time to win. */
+    /** This replica voted for another candidate, which gets a full timeout to win. */
     private boolean voted;
 
     private @Nullable Place copying;
     private long everywhere;
 
-    /** @param leader null while none is known */
+    /** @param leader null if no leader is known */
     Follower(Group group, @Nullable String leader) {
         this.group = group;
         this.leader = leader;
         this.patience = patience(group);
     }
 
-    /** In ticks. Who is first in the ring stands first, and two seldom stand at once. */
+    /** The election timeout in ticks, staggered by ring position and randomized to avoid split votes. */
     static int patience(Group group) {
         RaftConfig config = group.config;
         return config.election()
@@ -64,7 +64,10 @@ final class Follower implements Role {
         }
     }
 
-    /** A leader whose link broke is probably gone. Whoever is next in the ring stands at once, the others only if that does not help. */
+    /**
+     * A leader whose connection broke has probably failed. The next voter in ring order campaigns immediately, and the
+     * others follow at staggered intervals.
+     */
     @Override
     public void linkLost(String peer) {
         if (peer.equals(leader)) {
@@ -127,7 +130,7 @@ final class Follower implements Role {
         return this;
     }
 
-    // --- entries
+    // --- log replication
 
     private Follower append(String from, Message.Append message) {
         everywhere = message.everywhere();
@@ -136,7 +139,7 @@ final class Follower implements Role {
                 && !group.replica().whole()) {
             group.isWholeAgain();
         }
-        // Entries up to the start were committed, and are applied here: they are the leader's.
+        // Entries up to the log start are committed and applied, so they match the leader's.
         int known = Math.clamp(
                 group.log.start().index() - message.previous().index(),
                 0,
@@ -161,7 +164,7 @@ final class Follower implements Role {
         return this;
     }
 
-    /** What is here already stays: a late message may know less than the log has. */
+    /** Truncates only at a conflict, because a delayed message may be shorter than the log. */
     private void take(long after, List<Entry> entries) {
         int same = 0;
         while (same < entries.size() && entries.get(same).term().equals(group.log.termAt(after + same + 1))) {
@@ -197,7 +200,7 @@ final class Follower implements Role {
                 new Message.Rejected(group.term(), at, there, group.log.lastIndex(), message.round(), group.replica()));
     }
 
-    // --- records instead of entries
+    // --- state transfer
 
     private Follower copy(String from, Message.Copy copy) {
         boolean here = copy.upTo().index() <= group.commit() || group.log.has(copy.upTo());

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica knows of its group in every role, and what the present step asks of the host. */
+/** The state that all roles share, and the effects collected during the current step. */
 final class Group {
     final String self;
     final RaftConfig config;
@@ -28,12 +28,12 @@ final class Group {
     private long applied;
 
     private List<Effect> effects = new ArrayList<>();
-    /** Of this step: the state or the log is not what the disk will have. */
+    /** The current step changed the hard state or the log, so it must emit a disk write. */
     private boolean changed;
 
     private long cutFrom;
     private final List<Entry> added = new ArrayList<>();
-    /** The write that makes term and vote durable. */
+    /** The disk write that persists the current term and vote. */
     private long stateWrite;
 
     Group(String self, RaftConfig config, RandomGenerator random, Members members, Stored stored, Set<Rule> broken) {
@@ -81,7 +81,7 @@ final class Group {
         stateWrite = latestWrite();
     }
 
-    /** Whether this replica gives its vote of the present term, which it notes. */
+    /** Grants and records this term's vote if the candidate qualifies. */
     boolean votesFor(String candidate, Place last) {
         boolean free = vote == null || vote.equals(candidate) || !keeps(Rule.ONE_VOTE_A_TERM);
         if (!free || !mayVoteFor(last)) {
@@ -94,15 +94,15 @@ final class Group {
     }
 
     /**
-     * Whether a log that ends there may lead, as far as this replica can judge. An incomplete replica usually cannot stand, so it must not
-     * block the others with entries that may be uncommitted.
+     * Whether a candidate with this last position is up to date. An incomplete replica usually cannot campaign, so it
+     * must not block other candidates with entries that may be uncommitted.
      */
     boolean mayVoteFor(Place last) {
         boolean upToDate = last.isUpToDateWith(replica.whole() || isLossAccepted() ? log.last() : log.start());
         return members.isVoter(self) && (upToDate || !keeps(Rule.VOTE_FOR_COMPLETE_LOGS));
     }
 
-    /** What this replica's vote proves about a candidate whose log ends there. */
+    /** How much this replica's vote proves about a candidate with this last position. */
     Evidence evidenceFor(Place last) {
         Place held = history.heldUpTo();
         if (replica.whole() || (held != null && last.isUpToDateWith(held) && last.isUpToDateWith(log.last()))) {
@@ -111,7 +111,7 @@ final class Group {
         return isLossAccepted() ? Evidence.LOSS_ACCEPTED : Evidence.NONE;
     }
 
-    /** This replica is incomplete, and a forced recovery came after its loss. */
+    /** Whether this replica is incomplete and a forced recovery has since accepted the loss. */
     boolean isLossAccepted() {
         return !replica.whole() && history.lossEpoch() < members.recoveryEpoch();
     }
@@ -133,7 +133,7 @@ final class Group {
 
     // --- log
 
-    /** Index up to which entries are known to be committed. */
+    /** The commit index. */
     long commit() {
         return commit;
     }
@@ -142,7 +142,7 @@ final class Group {
         commit = Math.max(commit, upTo);
     }
 
-    /** An entry is applied when it is committed and on the own disk. */
+    /** Entries are applied once they are both committed and durable on this replica. */
     private void apply() {
         long upTo = Math.min(commit, disk.durable());
         if (upTo > applied) {
@@ -152,7 +152,6 @@ final class Group {
         }
     }
 
-    /** Entries that the host does not have any more. */
     void dropped(long upTo) {
         log.forget(Math.min(upTo, applied));
     }
@@ -166,8 +165,8 @@ final class Group {
     }
 
     /**
-     * Whether these votes elect this replica: there are enough of them, and either no acknowledged write can be missing from its log or a
-     * forced recovery accepted the loss.
+     * Whether these votes elect this replica. They must form a quorum, and either prove that its log has every
+     * acknowledged write or follow a forced recovery that accepted the loss.
      */
     boolean elects(Map<String, Evidence> votes) {
         if (!decide(set -> set.elects(votes::containsKey))) {
@@ -195,7 +194,7 @@ final class Group {
         return decide(set -> set.confirms(answered));
     }
 
-    /** While members change, the old and the new ones have to agree. */
+    /** While the membership changes, both voter sets must agree. */
     private boolean decide(Predicate<VoterSet> set) {
         for (VoterSet each : members.sets()) {
             if (!set.test(each)) {
@@ -216,7 +215,7 @@ final class Group {
 
     void cut(long from) {
         if (from <= commit) {
-            throw new IllegalStateException("the committed entry " + from + " would be void, in " + this);
+            throw new IllegalStateException("cannot truncate committed entry " + from + " of " + this);
         }
         log.cut(from);
         disk.cut(from);
@@ -224,20 +223,20 @@ final class Group {
         changed = true;
     }
 
-    /** Records are here as they are at this place, or later. */
+    /** Restarts the log after a state transfer up to this position. */
     void copied(Place upTo) {
         if (upTo.index() <= commit || log.has(upTo)) {
             return;
         }
         log.restart(upTo);
-        disk.cut(1); // the new start counts when it is written down
+        disk.cut(1); // the new log start is not durable until it is written
         cutFrom = 1;
         commit = upTo.index();
         applied = commit;
         changed = true;
     }
 
-    // --- what the host is asked
+    // --- effects
 
     void ask(Effect effect) {
         effects.add(effect);
@@ -247,17 +246,17 @@ final class Group {
         effects.add(new Effect.Send(to, message));
     }
 
-    /** The disk knows the term and the vote. */
+    /** Whether the current term and vote are durable. */
     boolean isStateDurable() {
         return disk.isDone(stateWrite);
     }
 
-    /** The message tells of a term or a vote. */
+    /** For messages that depend on the term or the vote. */
     void sendWhenStateIsDurable(String to, Message message) {
         sendWhenDone(stateWrite, to, message);
     }
 
-    /** The message tells of entries. */
+    /** For messages that acknowledge entries. */
     void sendWhenLogIsDurable(String to, Message message) {
         sendWhenDone(latestWrite(), to, message);
     }
@@ -270,12 +269,12 @@ final class Group {
         }
     }
 
-    /** The write that makes all of now durable, the changes of this step too. */
+    /** The disk write that will cover all changes so far, including those of the current step. */
     long latestWrite() {
         return changed ? disk.latest() + 1 : disk.latest();
     }
 
-    /** Messages of this term that waited for the disk; those of an earlier one would tell nothing any more. */
+    /** Sends the messages whose writes have completed. Messages of an earlier term are obsolete and are dropped. */
     void releaseMessages() {
         disk.release((to, message) -> {
             if (message.term().equals(term)) {
@@ -284,7 +283,7 @@ final class Group {
         });
     }
 
-    /** The end of a step. */
+    /** Ends the step and returns its effects, with the disk write first. */
     List<Effect> effects() {
         apply();
         if (changed) {

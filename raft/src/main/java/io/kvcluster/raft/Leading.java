@@ -10,27 +10,31 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Orders entries, brings them to all members, and commits what enough of them hold. */
+/** Appends proposals, replicates them to all members, and commits them once a quorum holds them. */
 final class Leading implements Role {
     /** A leader steps down when a disk write takes this many election timeouts. */
     private static final int DISK_TIMEOUTS = 4;
 
     private final Group group;
     private final Map<String, Progress> others = new LinkedHashMap<>();
-    /** The entry that begins the term. */
+    /** Index of the no-op entry that starts this term. */
     private final long first;
 
     private final long since;
 
     private final ReadRounds reads = new ReadRounds();
-    /** Whom rounds of reads ask: as few as can confirm them, and everybody when these do not answer at once. */
+    /**
+     * The members that confirm leadership for reads: the smallest sufficient set, or all members if that set is slow.
+     */
     private Set<String> asked;
 
     private long uncommittedBytes;
     private @Nullable String successor;
     private long successorSince;
     private boolean successorTold;
-    /** One that did not take over is not asked again soon: proposals wait meanwhile. */
+    /**
+     * After a failed leadership transfer, the next attempt waits until this tick, because a transfer blocks proposals.
+     */
     private long noSuccessorUntil;
 
     Leading(Group group) {
@@ -62,7 +66,7 @@ final class Leading implements Role {
         return true;
     }
 
-    // --- what clients want
+    // --- client requests
 
     void propose(List<Integer> sizes) {
         if (successor != null) {
@@ -109,7 +113,7 @@ final class Leading implements Role {
         return group.commit() >= first || !group.keeps(Rule.READ_AFTER_THE_FIRST_ENTRY);
     }
 
-    /** Stops proposals until the other one leads, or has not taken over within the time of an election. */
+    /** Starts a leadership transfer. Proposals are refused until it succeeds or an election timeout passes. */
     void transferTo(String peer) {
         // Without enough voters the election could not finish, and this leader would be gone too.
         boolean electable = group.members.canElect(member ->
@@ -121,7 +125,7 @@ final class Leading implements Role {
         }
     }
 
-    // --- time and links
+    // --- timers and connections
 
     @Override
     public Role tick() {
@@ -160,9 +164,10 @@ final class Leading implements Role {
     }
 
     /**
-     * Transfers leadership in three cases: this replica is leaving the group; its disk is full and the others can accept writes; or the
-     * partition's first replica has been back for a while, so that clients find the leader at once and each node leads its share. The
-     * first replica need not wait if it only missed the first election under a ring.
+     * Transfers leadership in three cases: this replica is leaving the group; its disk is full and the others can
+     * accept writes; or the partition's first replica has been back for a while. The last case balances leaders across
+     * nodes and lets clients find them directly. The delay is shorter if the first replica only missed the first
+     * election under a ring.
      */
     private void lookForSuccessor() {
         List<String> next = group.members.sets().getLast().voters();
@@ -187,14 +192,14 @@ final class Leading implements Role {
         return group.term().election() == 1 ? group.config.election() : group.config.home();
     }
 
-    /** Whom reads ask stays the same as long as they answer: to choose them costs more than the rest of a tick. */
+    /** The confirmers are kept while they respond, because choosing them costs more than the rest of a tick. */
     private boolean isAnswering() {
         int patience = 2 * group.config.beat();
         return asked.size() < others.size()
                 && asked.stream().allMatch(member -> progress(member).wasHeardWithin(patience, group.now));
     }
 
-    /** Who was heard last comes first, then the order of the ring: it differs by partition, so that all serve alike. */
+    /** Prefers the members that responded last, then ring order, which differs by partition and so spreads the load. */
     private Set<String> fewest() {
         List<String> candidates = new ArrayList<>(group.members.all());
         candidates.remove(group.self);
@@ -209,7 +214,7 @@ final class Leading implements Role {
         return chosen;
     }
 
-    /** A member that was heard lately gets what it lacks as entries. */
+    /** Entries are retained for members that responded within the election timeout. */
     @Override
     public long neededAfter() {
         return others.values().stream()
@@ -243,7 +248,7 @@ final class Leading implements Role {
         }
     }
 
-    // --- what the others answer
+    // --- responses
 
     @Override
     public Role received(String from, Message message) {
@@ -277,15 +282,15 @@ final class Leading implements Role {
     private Progress progress(String member) {
         Progress progress = others.get(member);
         if (progress == null) {
-            throw new IllegalStateException(member + " is no member of the group of " + group);
+            throw new IllegalStateException(member + " is not a member of the group of " + group);
         }
         return progress;
     }
 
-    /** By terms: below the entries of a term that the leader does not have there, their logs may be equal again. */
+    /** Moves the next index back by a whole term after a rejected append (section 5.3 of the paper). */
     private void goBack(Progress progress, Message.Rejected rejected) {
         if (rejected.at() < progress.match() || !progress.awaits(rejected.at())) {
-            return; // late: more is known by now
+            return; // stale rejection
         }
         Place there = rejected.there();
         long before = rejected.last();
@@ -296,7 +301,7 @@ final class Leading implements Role {
         progress.again(Math.min(before, rejected.at() - 1) + 1);
     }
 
-    // --- the end of a step
+    // --- end of a step
 
     @Override
     public void settle() {
@@ -309,7 +314,7 @@ final class Leading implements Role {
         handOver();
     }
 
-    /** The greatest committed index is one up to which some member holds the log. */
+    /** The new commit index is always the match index of some member, so only those are tested. */
     private void commit() {
         long committed = group.commit();
         if (isCommitted(ownCopy())) {
@@ -391,7 +396,7 @@ final class Leading implements Role {
         group.send(member, append);
     }
 
-    /** Once, and again with each beat until the member has it. */
+    /** Requests a state transfer, and repeats the request with each heartbeat until it completes. */
     private void copy(String member, Progress progress) {
         Place place = progress.copy();
         if (place == null || place.index() < group.log.start().index()) {

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Terms and sizes of the entries that are kept: those after {@link #start}. */
+/** The terms and sizes of the retained entries, which are those after {@link #start}. */
 final class Log {
     private static final int SMALLEST = 16;
 
     private Place start;
-    /** A ring buffer. */
+    /** A circular buffer. */
     private @Nullable Entry[] entries = new Entry[SMALLEST];
 
     private int first;
@@ -20,7 +20,7 @@ final class Log {
         kept.forEach(this::add);
     }
 
-    /** The place before the first kept entry. */
+    /** The position before the first retained entry. */
     Place start() {
         return start;
     }
@@ -33,7 +33,7 @@ final class Log {
         return start.index() + size;
     }
 
-    /** Null when the log does not have, or does not keep, that entry. */
+    /** Returns null if the entry is not in the log or was compacted. */
     @Nullable Term termAt(long index) {
         if (index == start.index()) {
             return start.term();
@@ -53,7 +53,7 @@ final class Log {
         return entry;
     }
 
-    /** Entries from an index on, up to so many bytes, but at least one. */
+    /** Returns entries from the index on, up to the byte limit, but at least one. */
     List<Entry> from(long index, int bytes) {
         List<Entry> found = new ArrayList<>();
         int left = bytes;
@@ -68,7 +68,7 @@ final class Log {
         return found;
     }
 
-    /** The first kept entry of the term that the entry at this index has. */
+    /** The first retained entry with the same term as the entry at this index. */
     Place firstOfTermAt(long index) {
         Term term = entry(index).term();
         long found = index;
@@ -78,7 +78,7 @@ final class Log {
         return new Place(found, term);
     }
 
-    /** The last entry whose term is not after this one; {@link #start} when all are. */
+    /** The last entry with this term or an earlier one, or {@link #start} if there is none. */
     Place lastUpTo(Term term) {
         long index = lastIndex();
         while (index > start.index() && entry(index).term().isAfter(term)) {
@@ -95,7 +95,7 @@ final class Log {
         size++;
     }
 
-    /** Voids the entries from this index on. */
+    /** Removes the entries from this index on. */
     void cut(long from) {
         while (lastIndex() >= from && size > 0) {
             entries[slot(lastIndex())] = null;
@@ -103,7 +103,7 @@ final class Log {
         }
     }
 
-    /** Keeps only what follows this index. */
+    /** Removes the entries up to and including this index. */
     void forget(long upTo) {
         while (size > 0 && start.index() < upTo) {
             start = new Place(start.index() + 1, entry(start.index() + 1).term());
@@ -113,7 +113,7 @@ final class Log {
         }
     }
 
-    /** Everything up to this place is here in another way; nothing follows it. */
+    /** Replaces the log with an empty one that starts after this position. */
     void restart(Place after) {
         entries = new Entry[SMALLEST];
         first = 0;

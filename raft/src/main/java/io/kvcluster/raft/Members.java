@@ -7,18 +7,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The members of the group, as the ring names them.
+ * The group's membership, as defined by the ring.
  *
- * @param epoch of the ring in which they last changed
- * @param sets one; two while the partition moves, the next ones last: each count has to hold in both
- * @param learners get entries, and count for nothing
- * @param recoveryEpoch of the latest forced recovery, which accepts all data loss under earlier rings; 0 for none
+ * @param epoch the ring epoch of the last membership change
+ * @param sets one voter set, or two while the partition moves (the next set last); a quorum must be reached in each
+ * @param learners members that receive entries but count toward no quorum
+ * @param recoveryEpoch epoch of the latest forced recovery, which accepts all data loss under earlier rings; 0 for none
  */
 public record Members(long epoch, List<VoterSet> sets, Set<String> learners, long recoveryEpoch) {
     public Members {
         sets = List.copyOf(sets);
         learners = Collections.unmodifiableSet(
-                new LinkedHashSet<>(learners)); // in one order, so that a simulation is the same each time
+                new LinkedHashSet<>(learners)); // a stable order keeps simulations deterministic
         if (sets.isEmpty()) {
             throw new IllegalArgumentException("a group needs voters");
         }
@@ -48,7 +48,7 @@ public record Members(long epoch, List<VoterSet> sets, Set<String> learners, lon
     }
 
     boolean isVoter(String member) {
-        for (VoterSet set : sets) { // with each message: a stream costs more than the rest of the question
+        for (VoterSet set : sets) { // runs for every message, so avoid the cost of a stream
             if (set.voters().contains(member)) {
                 return true;
             }
@@ -60,7 +60,7 @@ public record Members(long epoch, List<VoterSet> sets, Set<String> learners, lon
         return isVoter(member) || learners.contains(member);
     }
 
-    /** Without doubles, voters first. */
+    /** All distinct members, voters first. */
     public Set<String> all() {
         Set<String> all = voters();
         all.addAll(learners);
@@ -73,7 +73,7 @@ public record Members(long epoch, List<VoterSet> sets, Set<String> learners, lon
         return voters;
     }
 
-    /** 0 for the voter that should lead. */
+    /** The position in ring order; 0 is the preferred leader. */
     int positionOf(String voter) {
         return List.copyOf(voters()).indexOf(voter);
     }

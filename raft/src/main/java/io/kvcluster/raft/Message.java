@@ -2,12 +2,12 @@ package io.kvcluster.raft;
 
 import java.util.List;
 
-/** From one member of the group to another. May arrive late, twice or never. */
+/** A message between members. It may be delayed, duplicated or lost. */
 public sealed interface Message {
-    /** Of the sender; of a {@link PreVote} and its answer the one that it would stand in. */
+    /** The sender's term. For a {@link PreVote} and its response, the term of the proposed election. */
     Term term();
 
-    /** "Would you vote for me?" Changes nothing at the receiver. */
+    /** Asks whether the receiver would grant a vote. Changes no state at the receiver. */
     record PreVote(Term term, Place last) implements Message {}
 
     record PreVoteAnswer(Term term, boolean granted, Evidence evidence) implements Message {}
@@ -17,12 +17,12 @@ public sealed interface Message {
     record VoteAnswer(Term term, boolean granted, Evidence evidence) implements Message {}
 
     /**
-     * Entries that follow a place; without any it says that the leader is there.
+     * AppendEntries. Without entries, it is a heartbeat.
      *
-     * @param commit the greatest committed index that the leader knew
-     * @param round the newest question to all members whether this leader still leads
-     * @param everywhere index up to which every member durably holds the entries
-     * @param heals the life ({@link Replica#life}) in which the receiver holds again all that it may have lost; 0 for none
+     * @param commit the leader's commit index
+     * @param round the latest ReadIndex round
+     * @param everywhere the index up to which every member holds the log durably
+     * @param heals the receiver's data generation ({@link Replica#life}) that is now fully restored; 0 for none
      */
     record Append(Term term, Place previous, List<Entry> entries, long commit, long round, long everywhere, long heals)
             implements Message {
@@ -41,38 +41,46 @@ public sealed interface Message {
     }
 
     /**
-     * "Do you still follow me?", for reads. It is answered as an append without entries is, with a match of 0, and takes the place of none.
+     * A leadership check for a ReadIndex round. The follower responds as to a heartbeat, with a match index of 0. It
+     * does not replace a heartbeat.
      *
      * @param everywhere as in {@link Append}
      */
     record Confirm(Term term, long round, long everywhere) implements Message {}
 
-    /** @param match up to which index the sender durably holds what the leader has */
+    /**
+     * Accepts an append.
+     *
+     * @param match the last index at which the sender's durable log matches the leader's
+     */
     record Appended(Term term, long match, long round, Replica replica) implements Message {}
 
     /**
-     * The sender lacks the entry that an append follows, or has another one there.
+     * Rejects an append whose previous entry is missing or has another term.
      *
-     * @param at the index that the append followed
-     * @param there the first entry of the sender's log with the term that it has at that index; {@link Place#START} if it has none there
-     * @param last index of its last entry
+     * @param at the append's previous index
+     * @param there the sender's first entry of the conflicting term, or {@link Place#START} if its log is shorter
+     * @param last the sender's last index
      */
     record Rejected(Term term, long at, Place there, long last, long round, Replica replica) implements Message {}
 
-    /** The leader does not have the entries any more that the receiver lacks: it needs records, as they are at this place or later. */
+    /**
+     * The leader has compacted entries that the receiver needs. The receiver must fetch the records as of this position
+     * or later.
+     */
     record Copy(Term term, Place upTo, long round) implements Message {}
 
-    /** "Stand for election now": the receiver has all that the leader has. */
+    /** Tells an up-to-date follower to start an election immediately (section 3.10 of the thesis). */
     record TakeOver(Term term) implements Message {}
 
-    /** Answer to a message of an older term. */
+    /** Responds to a message of an older term. */
     record Outdated(Term term) implements Message {}
 
     /**
-     * The state of a replica's records.
+     * The integrity of a replica's data.
      *
-     * @param life grows each time that it lost some
-     * @param whole it holds again all that it may have lost
+     * @param life the data generation, which increases whenever the replica loses data
+     * @param whole false from a data loss until a leader has restored the replica
      */
     record Replica(long life, boolean whole) {
         public static final Replica SOUND = new Replica(0, true);

@@ -3,30 +3,30 @@ package io.kvcluster.raft;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader knows of one other member. */
+/** The leader's view of one other member. */
 final class Progress {
     private static final int MOST_RETRIES = 5;
 
     private record Sent(long previous, long last, int bytes, long at) {}
 
-    /** The member durably has the leader's entries up to this index. */
+    /** The last index that is known to be durable on the member. */
     private long match;
-    /** Index of the entry that it is sent next. */
+    /** The index of the next entry to send. */
     private long next;
-    /** One append at a time, until it is known where its log and the leader's part. */
+    /** Only one append is in flight until the leader has found where the two logs match. */
     private boolean probing = true;
 
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
     private int inFlightBytes;
-    /** So often in a row were entries sent again without an answer. */
+    /** Consecutive retransmissions without a response. */
     private int retries;
 
-    /** The greatest committed index, and the newest round, that it was told of. */
+    /** The highest commit index and ReadIndex round sent to the member. */
     private long toldCommit;
 
     private long toldRound;
     private long spokenAt;
-    /** When the last message with entries left, and the one before it. */
+    /** The ticks of the last two appends that carried entries. */
     private long entriesAt = Long.MIN_VALUE;
 
     private long entriesBefore = Long.MIN_VALUE;
@@ -35,9 +35,9 @@ final class Progress {
     private long confirmedRound;
 
     private Message.Replica replica = Message.Replica.SOUND;
-    /** With so many entries it holds again all that it may have lost. */
+    /** The match index at which an incomplete member is restored. */
     private long wholeFrom;
-    /** It gets records, as they are at this place or later. */
+    /** The target of the state transfer in progress, if any. */
     private @Nullable Place copy;
 
     Progress(long next, long now) {
@@ -69,12 +69,11 @@ final class Progress {
         return replica.life();
     }
 
-    /** It may lead: it lost no records. */
     boolean isWhole() {
         return replica.whole();
     }
 
-    /** A life to end the doubts of, because all is there again; 0 for none. */
+    /** The data generation to declare restored because the member has caught up; 0 for none. */
     long heals() {
         return !replica.whole() && match >= wholeFrom ? replica.life() : 0;
     }
@@ -87,7 +86,7 @@ final class Progress {
         return now - heardAt <= ticks;
     }
 
-    // --- what it is sent
+    // --- sending
 
     boolean mayTake(RaftConfig config) {
         return probing
@@ -112,7 +111,7 @@ final class Progress {
         spokenAt = now;
     }
 
-    /** It was asked to confirm this round. That tells it of nothing else. */
+    /** Records a leadership check, which carries no commit index and does not count as a heartbeat. */
     void asked(long round) {
         toldRound = round;
     }
@@ -122,17 +121,17 @@ final class Progress {
     }
 
     /**
-     * Whether there is something to say without entries. What was committed since the last message waits for the next tick, and where entries follow one
-     * another for one more: usually they take it along.
+     * Whether to send a heartbeat. A new commit index waits for the next tick, and one tick longer under load, because
+     * the next append usually carries it.
      */
     boolean isDue(long commit, int beat, long now) {
         boolean moreEntries = entriesBefore >= now - 1;
         return (toldCommit < commit && now > spokenAt && !moreEntries) || now - spokenAt >= beat;
     }
 
-    // --- what it answers
+    // --- responses
 
-    /** False: an answer from before it lost records. */
+    /** Records a response. Returns false if it predates the member's latest data loss. */
     boolean heard(Message.Replica its, long round, long lastIndex, long now) {
         if (its.life() < replica.life()) {
             return false;
@@ -162,8 +161,8 @@ final class Progress {
     }
 
     /**
-     * Whether a rejection is news. While entries are on their way only that of their own place is: all that was sent before them is rejected too, and
-     * each time all of them would be sent again.
+     * Whether a rejection refers to an append that is still in flight. Earlier appends are rejected too, and acting on
+     * each of those would resend the same entries repeatedly.
      */
     boolean awaits(long rejected) {
         if (inFlight.isEmpty()) {
@@ -177,7 +176,7 @@ final class Progress {
         return false;
     }
 
-    /** Goes on with this entry, carefully. */
+    /** Resumes in probing mode from this index. */
     void again(long from) {
         next = Math.max(match + 1, from);
         probing = true;
@@ -185,13 +184,13 @@ final class Progress {
         inFlightBytes = 0;
     }
 
-    /** Nothing is on its way any more. It gets entries at once, however long it was away. */
+    /** Resends immediately and resets the backoff. */
     void linkLost() {
         retries = 0;
         repeat();
     }
 
-    /** What was sent so long ago without an answer is sent again, each time after twice as long: a member that is busy gets no more to do. */
+    /** Resends unacknowledged entries with exponential backoff, so that a busy member does not get more work. */
     void retry(int ticks, long now) {
         if (!inFlight.isEmpty() && now - inFlight.element().at() > (long) ticks << retries) {
             retries = Math.min(retries + 1, MOST_RETRIES);
@@ -200,8 +199,8 @@ final class Progress {
     }
 
     /**
-     * From the oldest entries without an answer, not from {@link #match}: a new leader knows of none yet, and would have to bring records instead of a
-     * few entries.
+     * Resumes from the oldest unacknowledged append. Resuming from {@link #match} would be wrong for a new leader,
+     * where it is still 0 and would force a state transfer.
      */
     private void repeat() {
         again(inFlight.isEmpty() ? next : inFlight.element().previous() + 1);

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One replica of one group. Not thread-safe: its host calls it from the thread that owns the partition. */
+/** One replica of one Raft group. Not thread-safe: the host calls it from the thread that owns the partition. */
 public final class Raft {
     private final Group group;
     private Role role;
@@ -16,8 +16,8 @@ public final class Raft {
     private @Nullable Followed followed;
 
     /**
-     * @param self the name by which the members know this replica
-     * @param members of the ring in use; entered as a new term when they are newer than what is stored
+     * @param self this replica's name in the membership
+     * @param members the current membership; if it is newer than the stored term, a new term starts
      */
     public Raft(String self, RaftConfig config, RandomGenerator random, Members members, Stored stored) {
         this(self, config, random, members, stored, EnumSet.noneOf(Rule.class));
@@ -33,7 +33,7 @@ public final class Raft {
         }
     }
 
-    /** What the host has to do, in this order. */
+    /** Processes one event and returns the effects that the host must execute, in order. */
     public List<Effect> step(Event event) {
         switch (event) {
             case Event.Tick _ -> {
@@ -112,7 +112,7 @@ public final class Raft {
         }
     }
 
-    /** Who adopts a ring that changes the group is in its first term, and one of them stands at once. */
+    /** A membership change starts a new term, and one replica campaigns immediately. */
     private void changed(Members members) {
         if (members.epoch() < group.members.epoch()) {
             return;
@@ -126,7 +126,7 @@ public final class Raft {
         }
     }
 
-    /** Who led has everything, and the others vote for it; without one it is the voter that should lead. */
+    /** The previous leader campaigns, because its log is up to date. Without one, the preferred leader does. */
     private boolean isFirstToStand(@Nullable String before) {
         return before != null && group.members.isVoter(before)
                 ? before.equals(group.self)
@@ -136,7 +136,7 @@ public final class Raft {
     private void received(String from, Message message) {
         boolean sameRing = message.term().ring() == group.members.epoch() || !group.keeps(Rule.A_RING_BEGINS_A_TERM);
         if (!sameRing || !group.members.isMember(from)) {
-            return; // the hosts exchange rings
+            return; // the hosts synchronize their rings separately
         }
         switch (message) {
             case Message.PreVote question -> answer(from, question);
@@ -195,30 +195,29 @@ public final class Raft {
         become(role.received(from, message));
     }
 
-    // --- what its host may show
+    // --- state for the host
 
     public Term term() {
         return group.term();
     }
 
-    /** Null while none is known. */
+    /** Returns null if no leader is known. */
     public @Nullable String leader() {
         return role.leader();
     }
 
     /**
-     * A leader that this replica follows in a term that its disk knows.
+     * The leader that this replica follows in a durable term.
      *
-     * @param life of this replica's records, which are whole
+     * @param life the data generation of this replica, which is complete
      */
     public record Followed(String leader, Term term, long life) {}
 
     /**
-     * Null while there is none. As long as this is what it was, the replica would answer each {@link Message.Confirm} of that leader with yes: its
-     * host may do so.
+     * Returns null unless this replica is a complete follower in a durable term. While the result is unchanged, the
+     * host may confirm that leader's {@link Message.Confirm} requests without calling {@link #step}.
      */
-    @SuppressWarnings(
-            "ReferenceEquality") // asked with each step; an equal one that is another object is only made again
+    @SuppressWarnings("ReferenceEquality") // runs after every step; a false mismatch only allocates a new record
     public @Nullable Followed followed() {
         String leader = role.leader();
         if (leader == null || !(role instanceof Follower) || !group.isStateDurable() || !isWhole()) {
@@ -233,19 +232,24 @@ public final class Raft {
     }
 
     /**
-     * Whom the host may ask on its own for a read, so that a read costs no step. When each of them follows this replica ({@link #isFollowedBy}) after the
-     * read came, it may see what was committed when it came. Null when only {@link Event.Read} can tell.
+     * The members that the host may query itself to confirm a read without a step. If each of them still follows this
+     * replica ({@link #isFollowedBy}) after the read arrived, the commit index at its arrival is a valid read index.
+     * Returns null if the host must use {@link Event.Read}.
      */
     public @Nullable Set<String> confirmers() {
         return role.confirmers();
     }
 
-    /** Whether an answer shows that this replica led the term when it was given. @param life of the peer's records */
+    /**
+     * Whether a peer's confirmation proves that this replica was the leader of the term when the peer responded.
+     *
+     * @param life the peer's data generation
+     */
     public boolean isFollowedBy(String peer, Term term, long life) {
         return term.equals(group.term()) && role.isFollowedBy(peer, life);
     }
 
-    /** False after it lost records, until it holds again all that it may have lost. */
+    /** False from a data loss until a leader has restored this replica. */
     public boolean isWhole() {
         return group.replica().whole();
     }
@@ -255,12 +259,12 @@ public final class Raft {
         return role instanceof Leading leading && leading.mayRead();
     }
 
-    /** Entries that the slowest other member is not known to have; 0 where this replica does not lead. */
+    /** The number of entries by which the slowest member lags; 0 unless this replica is the leader. */
     public long lag() {
         return role.lag();
     }
 
-    /** Index up to which the log is on this replica's disk. */
+    /** The last log index that is durable on this replica. */
     public long durable() {
         return group.disk.durable();
     }
@@ -269,7 +273,7 @@ public final class Raft {
         return group.commit();
     }
 
-    /** The place before the first entry that is kept. */
+    /** The position before the first retained entry. */
     public Place start() {
         return group.log.start();
     }

@@ -1,19 +1,20 @@
 package io.kvcluster.raft;
 
 /**
- * Times in ticks, and bounds.
+ * Timeouts, in ticks, and limits.
  *
- * @param election without a leader's message a replica stands after so many, and a leader steps down after so many without answers
- * @param apart between replicas by their position in the ring, so that they seldom stand at once
- * @param chance at most so many more
- * @param beat between messages of a leader that has nothing to say
- * @param appendBytes of one message; a larger entry goes alone
- * @param inFlightBytes to one peer, not answered yet
- * @param inFlightAppends the same, in messages
- * @param uncommittedBytes in the log, beyond which proposals are refused
- * @param uncommittedEntries the same, in entries
- * @param keptEntries committed entries of which the core remembers terms and sizes; a peer that lacks older ones needs a copy
- * @param home so long somebody else leads before the first in the ring's list gets its place back
+ * @param election a follower campaigns after this time without a leader; a leader steps down after this time without a
+ *     quorum
+ * @param apart added to the election timeout for each ring position, to avoid split votes
+ * @param chance maximum random addition to the election timeout
+ * @param beat heartbeat interval
+ * @param appendBytes maximum payload of one append; a larger entry is sent alone
+ * @param inFlightBytes maximum unacknowledged bytes per peer
+ * @param inFlightAppends maximum unacknowledged appends per peer
+ * @param uncommittedBytes proposals are refused above this many uncommitted bytes
+ * @param uncommittedEntries proposals are refused above this many uncommitted entries
+ * @param keptEntries applied entries to retain; a peer that needs older ones gets a state transfer
+ * @param home delay before leadership returns to the partition's first replica
  */
 public record RaftConfig(
         int election,
@@ -27,11 +28,10 @@ public record RaftConfig(
         int uncommittedEntries,
         int keptEntries,
         int home) {
-    /** For ticks of 50 ms. */
+    /** Assumes ticks of 50 ms. */
     public static final RaftConfig DEFAULT =
             new RaftConfig(10, 2, 2, 3, 1 << 20, 4 << 20, 16, 16 << 20, 4_096, 8_192, 200);
 
-    /** The same with other {@link #apart} and {@link #chance}. */
     public RaftConfig standing(int ticksApart, int ticksOfChance) {
         return new RaftConfig(
                 election,
@@ -47,7 +47,6 @@ public record RaftConfig(
                 home);
     }
 
-    /** The same with another {@link #election}. */
     public RaftConfig withElectionTicks(int ticks) {
         return new RaftConfig(
                 ticks,
@@ -63,7 +62,6 @@ public record RaftConfig(
                 home);
     }
 
-    /** The same with other {@link #keptEntries}. */
     public RaftConfig keeping(int entries) {
         return new RaftConfig(
                 election,

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * Reads that wait until enough members have confirmed that this leader still leads. A round is one question to them; a read joins the
- * next round and never one that is on its way, whose answers may be older than the read.
+ * Batches reads for ReadIndex. Each round is one leadership check with a quorum. A read joins the next round, never one
+ * in flight, because the responses to that round may predate the read.
  */
 final class ReadRounds {
     private static final int MOST_UNDER_WAY = 2;
@@ -35,7 +35,11 @@ final class ReadRounds {
         return latest;
     }
 
-    /** Begins a round for the reads that wait, unless enough are under way. @param index up to which they have to see entries */
+    /**
+     * Starts a round for the waiting reads, unless the limit of rounds in flight is reached.
+     *
+     * @param index the read index of the round
+     */
     void begin(long index, long now) {
         if (!gathering.isEmpty() && underWay.size() < MOST_UNDER_WAY) {
             underWay.add(new Round(++latest, index, now, gathering));
@@ -43,12 +47,15 @@ final class ReadRounds {
         }
     }
 
-    /** A round has waited for a whole tick. One that began just before this tick has not: under load there is always one. */
+    /**
+     * Whether a round has waited for a full tick. Under load, some round has always started just before the current
+     * tick.
+     */
     boolean isLate(long now) {
         return !underWay.isEmpty() && underWay.element().begunAt() < now - 1;
     }
 
-    /** Answers the reads of confirmed rounds. */
+    /** Releases the reads of confirmed rounds. */
     void answer(LongPredicate confirmed, Group group) {
         while (!underWay.isEmpty() && confirmed.test(underWay.element().number())) {
             Round round = underWay.remove();

@@ -3,63 +3,63 @@ package io.kvcluster.raft;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica does in its present term. Each method answers with the role that it has afterwards. */
+/** A replica's behavior in the current term. Methods that can change the role return the next one. */
 sealed interface Role permits Follower, Candidate, Leading {
-    /** As far as this replica knows. */
+    /** The leader, if known. */
     @Nullable String leader();
 
     Role tick();
 
-    /** A message of the present term. */
+    /** Handles a message of the current term. */
     Role received(String from, Message message);
 
-    /** Somebody waits for a leader. */
+    /** A client is waiting for a leader. */
     default Role wanted() {
         return this;
     }
 
-    /** As {@link Raft#confirmers}. */
+    /** See {@link Raft#confirmers}. */
     default @Nullable Set<String> confirmers() {
         return null;
     }
 
-    /** As {@link Raft#isFollowedBy}. */
+    /** See {@link Raft#isFollowedBy}. */
     default boolean isFollowedBy(String peer, long life) {
         return false;
     }
 
-    /** Another replica misses the leader too, and lacks entries that this one has: it is this one's turn. */
+    /** A replica with an older log requested a pre-vote. It cannot win, so this replica should campaign soon. */
     default void laggardAsks() {}
 
-    /** Entries after this index may still be asked for. */
+    /** Entries after this index may still be needed by a responsive follower. */
     default long neededAfter() {
         return Long.MAX_VALUE;
     }
 
-    /** Index up to which every member is known to hold the entries durably. */
+    /** The index up to which every member is known to hold the log durably. */
     default long everywhere() {
         return 0;
     }
 
-    /** Entries that the slowest other member is not known to have. */
+    /** The number of entries by which the slowest member lags. */
     default long lag() {
         return 0;
     }
 
-    /** Something has become durable. */
+    /** A disk write has completed. */
     default Role persisted() {
         return this;
     }
 
-    /** What was sent to the peer, or is on its way from it, may be lost. */
+    /** Messages to and from the peer may have been lost. */
     void linkLost(String peer);
 
-    /** At the end of each step in this role. */
+    /** Called at the end of every step. */
     default void settle() {}
 
-    /** Another role follows. */
+    /** Called when the replica leaves this role. */
     default void ends() {}
 
-    /** Whether this replica hears of a leader: then it wants no election. */
+    /** Whether the replica is in contact with a leader. If so, it rejects pre-votes. */
     boolean isContent();
 }

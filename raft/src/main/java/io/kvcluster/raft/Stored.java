@@ -4,13 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica's disk has of its group when the process starts.
+ * The durable state from which a replica starts.
  *
- * @param term that was last made durable; after damage its election is raised past every vote that may be lost
- * @param vote in that term; null for none
- * @param start the place before the first entry that is kept
- * @param entries from there on, without a gap
- * @param applied index up to which records are known to be applied
+ * @param term the last durable term; after data loss, raised past every vote that may have been lost
+ * @param vote the vote in that term, or null
+ * @param start the position before the first retained entry
+ * @param entries the contiguous entries after {@code start}
+ * @param applied the last index that is known to be applied
  */
 public record Stored(
         Term term,
@@ -20,7 +20,7 @@ public record Stored(
         Place start,
         List<Entry> entries,
         long applied) {
-    /** A replica that never heard of the group. */
+    /** The state of a replica that has never taken part in the group. */
     public static final Stored NOTHING =
             new Stored(Term.NONE, null, Message.Replica.SOUND, VoterHistory.EMPTY, Place.START, List.of(), 0);
 

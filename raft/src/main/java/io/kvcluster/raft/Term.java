@@ -1,10 +1,10 @@
 package io.kvcluster.raft;
 
 /**
- * When a leader leads. Ordered by the ring first: what belongs to an older ring is over.
+ * A Raft term, ordered by ring epoch and then by election number.
  *
- * @param ring the epoch of the ring in which the group got its present members
- * @param election the number of the election under that ring; 0 before the first
+ * @param ring the ring epoch of the group's last membership change
+ * @param election the election number within that epoch; 0 before the first election
  */
 public record Term(long ring, long election) implements Comparable<Term> {
     public static final Term NONE = new Term(0, 0);
@@ -17,7 +17,7 @@ public record Term(long ring, long election) implements Comparable<Term> {
         return compareTo(other) > 0;
     }
 
-    /** By hand: each message compares several, and the generated method takes a way that is compiled late. */
+    /** Handwritten because every message compares terms, and the generated method is slow until the JIT compiles it. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Term that && election == that.election && ring == that.ring;

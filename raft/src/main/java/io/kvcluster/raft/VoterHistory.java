@@ -27,7 +27,7 @@ public record VoterHistory(long lossEpoch, @Nullable Place heldUpTo, Term unknow
         return new VoterHistory(lossEpoch, heldUpTo, unknownUpTo, votes);
     }
 
-    /** @param term of the present ring */
+    /** @param term a term of the current ring */
     boolean mayHaveVotedSince(Term term, String candidate) {
         return !term.isAfter(unknownUpTo) || !term.isAfter(lastVotes.getOrDefault(candidate, Term.NONE));
     }

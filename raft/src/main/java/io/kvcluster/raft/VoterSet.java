@@ -5,22 +5,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Replicas that decide together.
+ * A set of voters and its quorum sizes.
  *
- * @param voters in the order of the ring: the first should lead
- * @param copies how many have to hold an entry before it is committed
- * @param gone voters whose disks are gone for good
+ * @param voters in ring order; the first is the preferred leader
+ * @param copies the number of voters that must hold an entry to commit it
+ * @param gone voters whose disks are permanently lost
  */
 public record VoterSet(List<String> voters, int copies, Set<String> gone) {
     public VoterSet {
         voters = List.copyOf(voters);
         gone = Set.copyOf(gone);
         if (copies < 1 || copies > voters.size()) {
-            throw new IllegalArgumentException("copies is " + copies + ", but must be 1.." + voters.size());
+            throw new IllegalArgumentException("the commit quorum is " + copies + ", but must be 1.." + voters.size());
         }
     }
 
-    /** With the copies of a majority. */
+    /** Uses a majority as the commit quorum. */
     public static VoterSet of(String... voters) {
         return new VoterSet(List.of(voters), voters.length / 2 + 1, Set.of());
     }
@@ -33,27 +33,29 @@ public record VoterSet(List<String> voters, int copies, Set<String> gone) {
         return hasAtLeast(votesNeeded(), votes);
     }
 
-    /** Whether each entry that was committed is held by one of these. */
+    /** Whether the chosen voters intersect every commit quorum. */
     boolean meetsEachCommit(Predicate<String> chosen) {
         return hasAtLeast(voters.size() - copies + 1, chosen);
     }
 
-    /** Whether these include every voter whose disk is not gone. */
+    /** Whether the chosen voters include every voter whose disk is not lost. */
     boolean isUnanimous(Predicate<String> chosen) {
         return hasAtLeast(voters.size(), chosen);
     }
 
-    /** Whether no leader of a later term can have been elected without one of these. */
+    /**
+     * Whether these voters intersect every election quorum, so that no later leader was elected without one of them.
+     */
     boolean confirms(Predicate<String> answered) {
         return hasAtLeast(voters.size() - votesNeeded() + 1, answered);
     }
 
-    /** So many meet each majority and each set of replicas that committed something. */
+    /** An election quorum must intersect every majority and every commit quorum. */
     private int votesNeeded() {
         return Math.max(voters.size() / 2 + 1, voters.size() - copies + 1);
     }
 
-    /** Replicas that are gone lower a number to all that are left, and never below. */
+    /** Lost voters lower the requirement to all remaining voters, but never further. */
     private boolean hasAtLeast(int needed, Predicate<String> chosen) {
         int left = 0;
         int found = 0;

@@ -1,15 +1,22 @@
 /**
- * The Raft protocol of one group of replicas, without clock, thread, disk or network: {@link io.kvcluster.raft.Raft#step} takes one
- * {@link io.kvcluster.raft.Event} and answers with the {@link io.kvcluster.raft.Effect}s that its host has to carry out, in their order.
+ * The Raft protocol for one group of replicas, as a state machine without clock, threads, disk or network. {@link
+ * io.kvcluster.raft.Raft#step} takes one {@link io.kvcluster.raft.Event} and returns the {@link
+ * io.kvcluster.raft.Effect}s that the host must execute, in order.
  *
- * <p>The host writes entries where a {@link io.kvcluster.raft.Effect.Persist} says and answers with {@link
- * io.kvcluster.raft.Event.Persisted} once they are durable. It hands messages over as they are; whatever rests on the disk leaves the core
- * only when it is there. The core knows an entry by its index, term and size; the host attaches the bytes.
+ * <p>The host writes each {@link io.kvcluster.raft.Effect.Persist} to its log and reports {@link
+ * io.kvcluster.raft.Event.Persisted} when the write is durable. The core holds back messages that depend on durable
+ * state, so the host can send every message immediately. The core knows only the index, term and size of an entry; the
+ * host attaches the payload.
  *
- * <p>Differences from Raft as published (Ongaro, 2014): a term begins with the epoch of the ring that names the members, so that no quorum
- * mixes two rings and the log holds no membership; while members change, each count has to hold in the old and in the new set; a replica
- * that lost records does not stand until it holds again all that a leader had, and its vote until then is no sign that a candidate is complete; there are no snapshots, because the host copies
- * records instead.
+ * <p>Differences from published Raft (Ongaro, 2014):
+ * <ul>
+ * <li>The ring defines the membership, so the log has no configuration entries. A term starts with the ring epoch, so
+ * no quorum mixes two rings.
+ * <li>While the membership changes, every quorum must be reached in both the old and the new voter set.
+ * <li>A replica that lost data is <em>incomplete</em> until a leader restores it. It does not campaign, and its vote
+ * does not prove that a candidate is up to date (ADR 30).
+ * <li>There are no snapshots. The host transfers state by copying records.
+ * </ul>
  */
 @NullMarked
 package io.kvcluster.raft;

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node as its HTTP port shows it from the first moment on, so that probes are answered while the store is being recovered: until then
- * it refuses operations and knows no ring, then the core serves them. Any thread.
+ * The backend of the HTTP server, which starts before the store is recovered so that probes get a response. It refuses
+ * operations until {@link #open}, then delegates to the core. Thread-safe.
  */
 final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, ClusterView {
     private static final Outcome.NotApplied STILL_STARTING =
@@ -30,7 +30,6 @@ final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, Cluste
     /** Null while the store is being recovered. */
     private volatile @Nullable NodeCore recovered;
 
-    /** The store is open, and the rooms on top of it are joined. */
     void open(NodeCore core) {
         recovered = core;
     }

@@ -4,7 +4,7 @@ import io.kvcluster.node.membership.ClusterIdentity;
 import io.kvcluster.node.storage.Store;
 import java.io.IOException;
 
-/** The store's identity, as membership asks for it. Any thread. */
+/** Exposes the store's identity to the membership package. Thread-safe. */
 record DataDirectory(Store store) implements ClusterIdentity {
     @Override
     public String storeId() {

@@ -11,7 +11,10 @@ import io.kvcluster.node.membership.RingKeeper;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses all client requests once a forced recovery has excluded this node's store: its data is no longer the cluster's. Any thread. */
+/**
+ * Refuses all client requests once a forced recovery has excluded this node's store, because its data no longer belongs
+ * to the cluster. Thread-safe.
+ */
 final class ExclusionGate implements CommandHandler, KeyLister, KeyFinder {
     private final String name;
     private final RingKeeper keeper;

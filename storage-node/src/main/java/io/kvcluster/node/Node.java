@@ -50,8 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process around a {@link NodeCore}, in start order: probes first, then the core with the recovery of its store, clients,
- * the operator. Stops the other way round: clients drain, peers go, the store is marked clean.
+ * Runs a {@link NodeCore} as a process. Startup order: probes, store recovery, client server, peer and admin server.
+ * Shutdown reverses it: drain clients, transfer leadership, disconnect peers, mark the store clean.
  */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -69,7 +69,10 @@ final class Node {
     private final GrpcTransport transport;
     private final NodeCore core;
 
-    /** Serves probes at once, and clients as soon as it has a ring. Blocks while the log is recovered. */
+    /**
+     * Starts the node and blocks while the log is recovered. Probes are served immediately, clients once the node has a
+     * ring.
+     */
     static Node start(NodeConfig config) throws StoreException, IOException {
         return new Node(config);
     }
@@ -92,7 +95,10 @@ final class Node {
         long startedMillis = environment.clock().wallMillis();
         int partitions = StoredPartitions.of(environment.disk()).orElse(config.partitions());
         if (partitions != config.partitions()) {
-            LOG.warn("event=partitions asked={} stored={}: the store's number holds", config.partitions(), partitions);
+            LOG.warn(
+                    "event=partitions asked={} stored={}: using the partition count of the existing store",
+                    config.partitions(),
+                    partitions);
         }
         health = new NodeHealth();
         NodeInfo info = new NodeInfo(config.cluster(), config.name(), NodeVersion.text());
@@ -108,7 +114,7 @@ final class Node {
                 rpcLimits,
                 new HttpOrigins(config.allowedOrigins()));
 
-        // 2. the store with its recovery, the ring of the last life, peers, replicas
+        // 2. store recovery, stored ring, peers and replicas
         OperationCounts operations = new OperationCounts(metrics, tracing);
         EventLoops eventLoops = environment.network(config.loops());
         transport = new GrpcTransport(
@@ -162,7 +168,7 @@ final class Node {
                 environment.clock(),
                 rpcLimits);
 
-        // 3. from here on the outside is heard
+        // 3. start serving peers and the operator
         metrics.observe(new RoomGauges(core, health, repairs, operations, clients, http, environment.clock()));
         health.enter(Phase.WAITING_FOR_RING, "no ring yet");
         Optional<MountedRing> mounted = Optional.ofNullable(config.ringFile())
@@ -214,7 +220,7 @@ final class Node {
     private static Optional<String> read(Path mounted) throws IOException {
         try {
             if (Files.size(mounted) > RingJson.MAX_BYTES) {
-                throw new IOException(mounted + " has more than " + RingJson.MAX_BYTES + " bytes");
+                throw new IOException(mounted + " is larger than the limit of " + RingJson.MAX_BYTES + " bytes");
             }
             return Optional.of(Files.readString(mounted));
         } catch (NoSuchFileException absent) {
@@ -234,10 +240,10 @@ final class Node {
                         : Optional.of(new InetSocketAddress(config.bindAddress(), leaderPort)));
     }
 
-    /** Drains clients within the grace, then ends the store in order. Blocks. Once. */
+    /** Shuts down gracefully: drains clients within the grace period, then closes the store. Blocks. Call once. */
     void stop() {
         LOG.info("event=stopping graceMillis={}", config.shutdownGraceMillis());
-        health.enter(Phase.DRAINING, "the node was asked to stop");
+        health.enter(Phase.DRAINING, "the node is shutting down");
         clients.healthChanged();
         Duration grace = Duration.ofMillis(config.shutdownGraceMillis());
         try {

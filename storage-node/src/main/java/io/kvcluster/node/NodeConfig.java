@@ -12,17 +12,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a node is told at start, read once from the environment and valid as a whole. Durations in milliseconds.
+ * The node's settings, read once from environment variables and validated together.
  *
- * @param address host name by which peers and the ring know this node
- * @param ringFile mounted ring.json, the slow fallback of PushRing; null for none
- * @param resolverDir jars with users' conflict resolvers; need not exist
+ * @param address the host name by which the ring and peers know this node
+ * @param ringFile the mounted ring.json, a fallback for PushRing; null for none
+ * @param resolverDir directory of conflict resolver jars; need not exist
  * @param durability when a write is acknowledged
- * @param loops core loops; partition p belongs to loop p mod loops
- * @param leaderGrpcPort on which writes are forwarded to the single leader; 0 for none
+ * @param loops number of core loops; partition p belongs to loop p mod loops
+ * @param leaderGrpcPort port on which writes are forwarded to the single leader; 0 for none
  * @param leaderHttpPort the same for HTTP
- * @param allowedOrigins of pages in browsers that may use the HTTP port, besides its own; in lower case
- * @param experimentFile faults that the node suffers on purpose; null, as always but in tests: none, and none can be made
+ * @param allowedOrigins additional browser origins that may use the HTTP port, in lower case
+ * @param experimentFile fault injection file for tests; null disables fault injection
  */
 record NodeConfig(
         String cluster,
@@ -50,7 +50,7 @@ record NodeConfig(
     private static final Pattern ORIGIN = Pattern.compile("https?://[^/\\s?#]+");
     private static final Pattern DNS_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]*[a-z0-9])?");
 
-    /** Every problem at once, each a sentence that names variable, value and rule. */
+    /** Lists every invalid setting, each with the variable, the value and the rule. */
     static final class Invalid extends Exception {
         Invalid(List<String> problems) {
             super(String.join("\n", problems));
@@ -87,7 +87,7 @@ record NodeConfig(
         return config;
     }
 
-    /** One loop for each two processors: the rest is for the log, the network and the collector. */
+    /** One loop per two CPUs leaves capacity for the log writer, the network and garbage collection. */
     private static int defaultLoops() {
         return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
     }
@@ -129,7 +129,7 @@ record NodeConfig(
                     return number;
                 }
             } catch (NumberFormatException e) {
-                // said below, together with what is out of range
+                // reported below, like a value that is out of range
             }
             problems.add(variable + " is \"" + value + "\": it must be a whole number from " + min + " to " + max);
             return absent;
@@ -142,7 +142,7 @@ record NodeConfig(
                 if (origin.equals("*") || ORIGIN.matcher(origin).matches()) {
                     origins.add(origin);
                 } else if (!origin.isEmpty()) {
-                    problems.add("KV_ALLOWED_ORIGINS names \"" + origin
+                    problems.add("KV_ALLOWED_ORIGINS contains \"" + origin
                             + "\": it must be *, or origins such as https://shop.example:8443, separated by commas");
                 }
             }
@@ -161,7 +161,7 @@ record NodeConfig(
             try {
                 return Durability.parse(text("KV_DURABILITY", "Fsync"));
             } catch (IllegalArgumentException wrong) {
-                problems.add("KV_DURABILITY is wrong: " + wrong.getMessage());
+                problems.add("KV_DURABILITY is invalid: " + wrong.getMessage());
                 return new Durability.Fsync();
             }
         }

@@ -60,36 +60,35 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A node whatever world it lives in: the store, the ring, the peers and the data plane, wired in start order on an
- * {@link Environment} and a {@link Transport}. {@link Node} adds what makes it a process; the simulation runs many on one
- * virtual-time queue.
+ * The store, ring, peers and data plane of a node, wired in startup order on an {@link Environment} and a {@link
+ * Transport}. {@link Node} runs one as a process; the simulation runs many in virtual time.
  */
 public final class NodeCore {
     private static final int SERVICE_MAILBOX = 65_536;
     private static final long FENCE_NANOS = 2_000_000_000;
 
     /**
-     * The world it lives in.
+     * The node's external dependencies.
      *
-     * @param peers links to the other nodes; started and closed by its maker
-     * @param resolvers of users, by name
+     * @param peers the peer transport; the caller starts and closes it
+     * @param resolvers custom conflict resolvers by name
      */
     public record World(
             Environment environment,
             IndexFactory indexes,
             Transport<PeerFrame> peers,
             Map<String, ConflictResolver> resolvers) {
-        /** Without resolvers of users. */
+        /** Without custom resolvers. */
         public World(Environment environment, IndexFactory indexes, Transport<PeerFrame> peers) {
             this(environment, indexes, peers, Map.of());
         }
     }
 
     /**
-     * Its names and bounds.
+     * The node's identity and limits.
      *
-     * @param address by which peers and the ring know it
-     * @param loops core loops; partition p belongs to loop p mod loops
+     * @param address the address by which the ring and peers know this node
+     * @param loops number of core loops; partition p belongs to loop p mod loops
      */
     public record Settings(
             String name,
@@ -100,7 +99,7 @@ public final class NodeCore {
             OperationSettings operations,
             RepairConfig repair,
             GroupSettings groups) {
-        /** With the usual repair and groups. */
+        /** Uses the default repair and Raft settings. */
         public Settings(
                 String name,
                 String address,
@@ -113,9 +112,9 @@ public final class NodeCore {
     }
 
     /**
-     * The listeners of its rooms. Called on its loops; must be cheap.
+     * Event listeners. They run on the node's loops and must be fast.
      *
-     * @param membership hears, on the ring's loop, whether a ring names this store
+     * @param membership notified on the ring loop when this store's membership changes
      */
     public record Listeners(
             StoreListener store,
@@ -124,7 +123,7 @@ public final class NodeCore {
             RepairEvents repair,
             GroupEvents groups,
             Consumer<Membership> membership) {
-        /** Without listeners of repair and groups. */
+        /** Without repair and Raft listeners. */
         public Listeners(
                 StoreListener store,
                 OperationEvents operations,
@@ -152,9 +151,10 @@ public final class NodeCore {
     private final RequestTable requests;
 
     /**
-     * Opens the store and wires the rest; nothing is heard or said before {@link #start}. Blocks while the log is recovered.
+     * Opens the store and wires the components. Blocks while the log is recovered. No traffic flows before {@link
+     * #start}.
      *
-     * @param ready what peers are told: whether clients are served
+     * @param ready whether the node serves clients; reported to peers
      */
     public NodeCore(World world, Settings settings, NodeRules rules, Listeners listeners, BooleanSupplier ready)
             throws StoreException {
@@ -315,12 +315,14 @@ public final class NodeCore {
         };
     }
 
-    /** An exchange is the way of records from one replica to another. */
+    /** State transfer uses anti-entropy repair to copy the records. */
     private void copyWanted(int partition, String storeId) {
         repair.bring(partition, storeId);
     }
 
-    /** The read is what makes a leader end the fence; nobody waits for its answer. */
+    /**
+     * A strong read makes the leader complete the key's promotion, which resolves the fence. The result is discarded.
+     */
     private void fenced(int partition, Key key) {
         long deadline = clock.nanos() + FENCE_NANOS;
         RequestContext request = new RequestContext(ConsistencyLevel.STRONG, deadline, "", false, null);
@@ -341,12 +343,20 @@ public final class NodeCore {
         };
     }
 
-    /** From here on clients and peers are served. Once. @throws IOException when the ring of the last life cannot be read */
+    /**
+     * Starts serving clients and peers. Call once.
+     *
+     * @throws IOException if the stored ring cannot be read
+     */
     public void start() throws IOException {
         start(Optional.empty());
     }
 
-    /** As {@link #start()}. @param mounted the ring in the mounted file, which may be newer than the stored one */
+    /**
+     * See {@link #start()}.
+     *
+     * @param mounted the ring from the mounted file, which may be newer than the stored one
+     */
     public void start(Optional<Ring> mounted) throws IOException {
         coordination.open();
         peers.start(requests);
@@ -360,15 +370,16 @@ public final class NodeCore {
     }
 
     /**
-     * What this node leads others lead from now on, and then they send it nothing more, so that an orderly end fails nothing. Any thread.
+     * Transfers Raft leadership, then asks peers to stop sending requests, so that a graceful shutdown fails no
+     * operations. Thread-safe.
      *
-     * @param done runs when that is so, or took too long
+     * @param done runs on completion or timeout
      */
     public void handOver(Runnable done) {
         groups.handOver(() -> peers.leave(done));
     }
 
-    /** Refuses clients' new commands and closes the links to peers. Any thread. */
+    /** Refuses new client commands and closes the peer connections. Thread-safe. */
     public void leave() {
         coordination.close();
         groups.stop();
@@ -376,12 +387,11 @@ public final class NodeCore {
         peers.stop();
     }
 
-    /** The end, after {@link #leave}: what is queued becomes durable, then {@code done} runs on one of the store's threads. */
+    /** Call after {@link #leave}. Flushes queued writes, then runs {@code done} on one of the store's threads. */
     public void close(Runnable done) {
         store.close(done);
     }
 
-    /** What clients' commands go to. */
     public KeyLister keys() {
         return clients;
     }
@@ -394,7 +404,7 @@ public final class NodeCore {
         return clients;
     }
 
-    /** By partition; each touched on its loop alone. */
+    /** Indexed by partition. Use each replica only on its partition's loop. */
     public List<PartitionReplica> replicas() {
         return replicas;
     }
@@ -436,7 +446,7 @@ public final class NodeCore {
         return loops;
     }
 
-    /** Of the keeper; may block. */
+    /** The loop of the ring keeper. Its tasks may block. */
     Loop ringLoop() {
         return ringLoop;
     }

@@ -3,7 +3,7 @@ package io.kvcluster.node;
 import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.proto.admin.NodeStatus.Phase;
 
-/** Which part of its life the node is in, for probes, peers and the operator. Any thread. */
+/** The node's lifecycle phase, for probes, peers and the operator. Thread-safe. */
 final class NodeHealth implements HealthView {
     private volatile Health health = new Health(Phase.RECOVERING, "the store is being opened");
 

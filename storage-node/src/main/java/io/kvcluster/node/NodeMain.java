@@ -8,7 +8,10 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The process of a storage pod. Exit codes: 0 stopped in order, 2 wrong settings, 74 disk error, 75 data directory in use, 1 any other failure to start. */
+/**
+ * The entry point of a storage node. Exit codes: 0 graceful shutdown, 2 invalid settings, 74 disk error, 75 data
+ * directory in use, 1 any other startup failure.
+ */
 public final class NodeMain {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
     private static final int EXIT_FAILED = 1;
@@ -62,11 +65,11 @@ public final class NodeMain {
     }
 
     /**
-     * Starts a node in this process, beside others.
+     * Starts a node inside the current process.
      *
-     * @param environment its settings, as {@link #main} reads them from the process
-     * @return ends it in order; blocks
-     * @throws Exception when the settings are wrong or the store cannot be opened
+     * @param environment the variables that {@link #main} would read from the process environment
+     * @return a task that shuts the node down gracefully and blocks until it has stopped
+     * @throws Exception if the settings are invalid or the store cannot be opened
      */
     public static Runnable start(Map<String, String> environment) throws Exception {
         return Node.start(NodeConfig.from(environment))::stop;
@@ -78,7 +81,7 @@ public final class NodeMain {
         Node node = Node.start(config);
         Thread.setDefaultUncaughtExceptionHandler(original);
         CountDownLatch stopped = new CountDownLatch(1);
-        // SIGTERM: the JVM waits for this hook, so the store is marked clean before the process ends
+        // On SIGTERM the JVM waits for this hook, so the store is marked clean before the process exits.
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> {

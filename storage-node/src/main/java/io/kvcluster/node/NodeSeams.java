@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The world of this node: the real one, bare, or that of an experiment. Decided once, at the start. */
+/** Chooses, once at startup, between the real clock, disk and network and their fault-injecting wrappers. */
 final class NodeSeams {
     private static final int MAILBOX = 1_024;
 
@@ -24,7 +24,7 @@ final class NodeSeams {
         this.experiment = experiment;
     }
 
-    /** @throws IOException when the data directory cannot be used, or the fault file not understood */
+    /** @throws IOException if the data directory is unusable or the fault file is invalid */
     static NodeSeams of(NodeConfig config) throws IOException {
         FileDisk files = new FileDisk(config.dataDir());
         Path faults = config.experimentFile();
@@ -35,7 +35,7 @@ final class NodeSeams {
         return new NodeSeams(files, new SystemEnvironment(experiment.disk(files), experiment.clock()), experiment);
     }
 
-    /** What the index maps for itself. */
+    /** The unwrapped disk, for the memory-mapped index files. */
     FileDisk files() {
         return files;
     }
@@ -44,7 +44,7 @@ final class NodeSeams {
         return environment;
     }
 
-    /** Once. */
+    /** Call once. */
     Transport<PeerFrame> network(Transport<PeerFrame> real) {
         if (experiment == null) {
             return real;

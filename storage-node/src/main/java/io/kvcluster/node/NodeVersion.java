@@ -2,7 +2,7 @@ package io.kvcluster.node;
 
 import java.util.Objects;
 
-/** The version of this build, from the jar. */
+/** The build version, from the jar manifest. */
 final class NodeVersion {
     private NodeVersion() {}
 

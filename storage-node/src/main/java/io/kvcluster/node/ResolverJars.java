@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users' resolvers, from the jars of a mounted directory. Each jar has a class loader of its own whose parent knows the JDK and the
- * resolver interface and nothing else of the node, so that neither's libraries meet the other's. A jar that cannot be used is told
- * and left out: the node serves, and a missing resolver leaves values side by side.
+ * Loads custom conflict resolvers from the jars in a directory. Each jar has its own class loader that sees only the
+ * JDK and the resolver interface, so its libraries cannot conflict with the node's. An unusable jar is logged and
+ * skipped; without its resolver, concurrent values remain siblings.
  */
 final class ResolverJars {
     private static final Logger LOG = LoggerFactory.getLogger(ResolverJars.class);
 
     private ResolverJars() {}
 
-    /** By name. */
+    /** Returns the resolvers by name. */
     static Map<String, ConflictResolver> load(Path directory) {
         Map<String, ConflictResolver> found = new TreeMap<>();
         if (!Files.isDirectory(directory)) {
@@ -33,7 +33,7 @@ final class ResolverJars {
         }
         for (Path jar : jars(directory)) {
             try {
-                // never closed: its classes are used as long as the process lives
+                // never closed: the classes are needed until the process exits
                 URLClassLoader classes = new URLClassLoader(
                         jar.getFileName().toString(), new URL[] {jar.toUri().toURL()}, new Interface());
                 for (ConflictResolver resolver : ServiceLoader.load(ConflictResolver.class, classes)) {
@@ -51,7 +51,9 @@ final class ResolverJars {
         ConflictResolver twin = found.putIfAbsent(resolver.name(), resolver);
         if (twin != null) {
             LOG.error(
-                    "event=resolver-twice name={} jar={} : the one that was found first is used", resolver.name(), jar);
+                    "event=resolver-twice name={} jar={} : duplicate resolver name; using the first one found",
+                    resolver.name(),
+                    jar);
         }
     }
 
@@ -67,7 +69,7 @@ final class ResolverJars {
         }
     }
 
-    /** The JDK, and of the node's class path the interface alone. */
+    /** Exposes only the JDK and the resolver interface. */
     private static final class Interface extends ClassLoader {
         Interface() {
             super(ClassLoader.getPlatformClassLoader());
@@ -78,7 +80,7 @@ final class ResolverJars {
             if (name.equals(ConflictResolver.class.getName())) {
                 return ConflictResolver.class;
             }
-            throw new ClassNotFoundException(name + ": a resolver's jar brings its own libraries along");
+            throw new ClassNotFoundException(name + ": a resolver jar must include all of its dependencies");
         }
     }
 }

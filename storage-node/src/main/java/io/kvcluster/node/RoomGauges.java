@@ -21,7 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Joins the gauges of a scrape to what the rooms publish. Any thread. */
+/** Reads the gauge values for a metrics scrape from the snapshots that components publish. Thread-safe. */
 record RoomGauges(
         NodeCore core,
         NodeHealth health,
@@ -167,7 +167,7 @@ record RoomGauges(
                 core.groups().memoryLimitBytes());
     }
 
-    /** @param millis since 1970; 0 for never, which has no age */
+    /** @param millis epoch milliseconds, or 0 for never, which yields an age of 0 */
     private long ageSeconds(long millis) {
         return millis == 0 ? 0 : Math.max(0, wallClock.wallMillis() - millis) / 1_000;
     }

@@ -1,6 +1,7 @@
 /**
- * The storage pod. This root package is the only place that wires the rooms together, in start order; each
- * sub-package is one room with one job (ARCHITECTURE.md lists them, and what each may import).
+ * The storage node. This package wires the subpackages together in startup order: {@link io.kvcluster.node.NodeCore}
+ * builds the store, ring and data plane, and {@link io.kvcluster.node.Node} adds the servers and telemetry.
+ * ARCHITECTURE.md lists the subpackages and the imports that each may use.
  */
 @NullMarked
 package io.kvcluster.node;

@@ -56,10 +56,11 @@ class NodeSeamsTest {
     void aFaultFileThatIsNotUnderstoodEndsTheStart() throws Exception {
         environment.put(
                 "KV_EXPERIMENT_FILE",
-                Files.writeString(directory.resolve("faults"), "disc.full=yes").toString());
+                Files.writeString(directory.resolve("faults"), "disc.full is not a known fault")
+                        .toString());
         NodeConfig config = NodeConfig.from(environment);
         assertThatThrownBy(() -> NodeSeams.of(config))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("disc.full is no fault");
+                .hasMessageContaining("disc.full is not a known fault");
     }
 }

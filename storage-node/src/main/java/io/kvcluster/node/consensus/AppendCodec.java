@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Appends and their answers in the form of {@link GroupMessage}, without its builders: nearly every message of a busy group is one of them, and the
- * builders cost more than all else that happens to it.
+ * Encodes and decodes appends and their responses in the wire format of {@link GroupMessage}. They make up nearly all
+ * traffic of a busy group, and the generated builders cost more than the rest of their processing.
  */
 final class AppendCodec {
     static final int APPEND = message(GroupMessage.APPEND_FIELD_NUMBER);
@@ -47,13 +47,13 @@ final class AppendCodec {
 
     private AppendCodec() {}
 
-    /** What the entries of an append are here. */
+    /** Converts the encoded entries of an append. */
     interface Entries {
-        /** @param after index of the entry before them */
+        /** @param after the index before the first entry */
         List<Entry> arrived(long after, List<ByteString> entries) throws UnreadableException;
     }
 
-    // --- written
+    // --- encoding
     static ByteString encode(Message.Append append, List<ByteString> entries) {
         int fields = framed(size(append.previous()))
                 + size(GroupAppend.COMMIT_FIELD_NUMBER, append.commit())
@@ -76,7 +76,7 @@ final class AppendCodec {
             write(out, GroupAppend.EVERYWHERE_FIELD_NUMBER, append.everywhere());
             ByteString message = UnsafeByteOperations.unsafeWrap(head);
             for (ByteString entry : entries) {
-                message = message.concat(beforeEntry(entry.size())).concat(entry); // which is not copied
+                message = message.concat(beforeEntry(entry.size())).concat(entry); // does not copy the entry
             }
             return message;
         } catch (IOException impossible) {
@@ -112,7 +112,7 @@ final class AppendCodec {
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
-    // --- read, from behind the tag
+    // --- decoding; the input is positioned after the tag
     static Message.Append append(Term term, CodedInputStream in, Entries here) throws IOException, UnreadableException {
         Place previous = Place.START;
         List<ByteString> entries = new ArrayList<>(1);

@@ -8,13 +8,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether groups may begin. <b>Must</b>: a member of an earlier release takes part in quorums, and knows neither fences nor owned keys. So
- * no group begins among such members; and once this store takes part in one, it speaks with none of them any more. Any thread.
+ * Checks that all members support Raft before a group starts. Thread-safe.
+ *
+ * <p><b>Must</b>: a member of an older release takes part in quorums but ignores fences and Raft-owned keys. No group
+ * may start while such a member exists, and once this store is in a group, it refuses connections from such members.
  */
 final class CapableMembers {
-    /** Since which the peers' protocol has groups. */
+    /** The first peer protocol version with Raft. */
     private static final int PROTOCOL = 5;
-    /** Since which they know keys that were given back. */
+    /** The first peer protocol version with key release. */
     private static final int RELEASES = 6;
 
     private final String storeId;
@@ -30,7 +32,7 @@ final class CapableMembers {
         this.firstGroup = firstGroup;
     }
 
-    /** This store takes part in a group. */
+    /** Records that this store has joined a group. */
     void begin() {
         if (!began.get() && began.compareAndSet(false, true)) {
             firstGroup.run();
@@ -41,7 +43,7 @@ final class CapableMembers {
         return began.get();
     }
 
-    /** Every member knows what it means that a group gives a key back. */
+    /** Whether every member supports key release. */
     boolean canRelease() {
         Ring ring = rings.get();
         return ring != null
@@ -50,7 +52,7 @@ final class CapableMembers {
                         .allMatch(member -> peers.protocol(member.getStoreId()) >= RELEASES);
     }
 
-    /** What keeps groups from beginning; null for nothing. */
+    /** Returns the reason why groups cannot start, or null if they can. */
     @Nullable String missing() {
         if (began.get()) {
             return null;
@@ -60,14 +62,16 @@ final class CapableMembers {
             return null;
         }
         if (ring.members().stream().anyMatch(member -> peers.requires(PROTOCOL, member.getStoreId()))) {
-            return null; // groups have begun elsewhere, and each member knew how
+            return null; // another node has started a group, so it has verified all members
         }
         for (Member member : ring.members()) {
             String other = member.getStoreId();
             int protocol = peers.protocol(other);
             if (!other.equals(storeId) && !member.getDiskGone() && protocol < PROTOCOL) {
                 return member.getName()
-                        + (protocol == 0 ? " has not been heard since this node started" : " runs an earlier release");
+                        + (protocol == 0
+                                ? " has not been reachable since this node started"
+                                : " runs an older release");
             }
         }
         return null;

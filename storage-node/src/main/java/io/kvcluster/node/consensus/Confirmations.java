@@ -16,22 +16,26 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Asks peers whether they still follow, for the reads of all groups of a loop together: what one turn of the loop asks of a peer is one message, so the
- * more reads there are, the fewer messages each of them costs.
+ * Sends the leadership checks for the reads of all groups on a loop. The checks for one peer are batched into one
+ * message per event-loop iteration, so the cost per read falls as load rises.
  */
 final class Confirmations {
-    /** Since which the peers' protocol has the question. Earlier ones are asked for each group. */
+    /** The first peer protocol version with batched checks. Older peers are queried by each group separately. */
     private static final int PROTOCOL = 7;
 
-    /** Between one tick of a core and two: then it asks everybody. */
+    /** Between one and two Raft ticks. After this timeout, the Raft core queries all members. */
     private static final long PATIENCE_NANOS = 75_000_000;
 
-    /** One group that asks. */
+    /** Receives the result of one group's check. */
     interface Asker {
-        /** It did when it was asked. @param life of its records */
+        /**
+         * The peer followed this leader when it received the check.
+         *
+         * @param life the peer's data generation
+         */
         void confirmed(String peer, long life);
 
-        /** It does not, or says nothing. */
+        /** The peer does not follow this leader, or did not respond. */
         void unanswered(String peer);
     }
 
@@ -40,7 +44,7 @@ final class Confirmations {
     private final Loop loop;
     private final Clock clock;
     private final Peers peers;
-    /** Questions of this turn, by peer. */
+    /** The checks of the current iteration, by peer. */
     private final Map<String, List<Question>> gathering = new HashMap<>();
 
     Confirmations(Loop loop, Clock clock, Peers peers) {
@@ -57,7 +61,7 @@ final class Confirmations {
         List<Question> questions = gathering.computeIfAbsent(peer, _ -> new ArrayList<>());
         questions.add(new Question(partition, term, asker));
         if (questions.size() == 1) {
-            loop.post(() -> send(peer)); // after what the loop has to do now, which may be more reads
+            loop.post(() -> send(peer)); // after the queued tasks, which may add more reads
         }
     }
 

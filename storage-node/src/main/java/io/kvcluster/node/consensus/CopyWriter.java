@@ -7,13 +7,15 @@ import io.kvcluster.node.seams.Loop;
 import java.util.function.Consumer;
 
 /**
- * Brings records of committed entries into the copy of the partition, again and again until it takes them. The entry stands for its record until
- * then, so there is time: of a key that is written often only the latest record goes there, once in a while.
+ * Writes the records of committed entries to the partition's replica, retrying until they are durable. Reads use the
+ * entry until then, so writes are batched, and only the latest record of a frequently written key is stored.
  */
 final class CopyWriter {
     private static final long AGAIN_NANOS = 50_000_000;
     private static final long ROUND_NANOS = 1_000_000_000;
-    /** Entries that wait for the next round, in memory and with their records. So few that the collector seldom has to move them. */
+    /**
+     * Pending bytes that trigger a batch. The limit is small so that entries rarely survive a young garbage collection.
+     */
     private static final int ROUND_BYTES = 16 << 10;
 
     private final Loop loop;
@@ -22,7 +24,7 @@ final class CopyWriter {
     private final Consumer<Runnable> group;
     private final Consumer<HeldEntry> stored;
 
-    /** Index of the last entry of the latest round. */
+    /** The last index of the latest batch. */
     private long begun;
 
     private long committed;
@@ -30,9 +32,9 @@ final class CopyWriter {
     private boolean awaited;
 
     /**
-     * @param entries all after those that the copy has
+     * @param entries all entries that are not stored yet
      * @param group runs a task of the group
-     * @param stored hears of each entry whose record is durable, in such a task
+     * @param stored receives each entry whose record is durable, in a task of the group
      */
     CopyWriter(Loop loop, HeldEntries entries, GroupSide copy, Consumer<Runnable> group, Consumer<HeldEntry> stored) {
         this.loop = loop;
@@ -42,14 +44,14 @@ final class CopyWriter {
         this.stored = stored;
     }
 
-    /** The copy has everything up to this index. */
+    /** Resumes after a state transfer up to this index. */
     void restart(long after) {
         begun = after;
         committed = after;
         bytes = 0;
     }
 
-    /** @param upTo index of the last entry that is */
+    /** @param upTo the commit index */
     void committed(long upTo) {
         while (committed < upTo) {
             bytes += entries.get(++committed).entry.bytes();
@@ -67,23 +69,23 @@ final class CopyWriter {
         }
     }
 
-    /** Somebody waits for what is committed to be in the copy. */
+    /** Writes the pending records now, because a caller is waiting for them. */
     void hurry() {
         if (begun < committed) {
             group.accept(this::writeNow);
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // whether it is this entry that is the newest
+    @SuppressWarnings("ReferenceEquality") // compares entry identity
     private void writeNow() {
         long upTo = committed;
         bytes = 0;
         while (begun < upTo) {
             HeldEntry entry = entries.get(++begun);
             if (entry.key == null || entries.newest(entry.key, upTo) == entry) {
-                write(entry); // which ends older ones of the key with it
+                write(entry); // also marks the key's older entries as stored
             } else if (entry.stored) {
-                group.accept(() -> stored.accept(entry)); // since before the last start
+                group.accept(() -> stored.accept(entry)); // stored before the last restart
             }
         }
     }

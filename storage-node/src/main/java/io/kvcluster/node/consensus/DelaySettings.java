@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** How long entries wait before they go to a follower, as the ring asks for experiments. On the loop. */
+/** The replication delays that the ring configures for fault injection. Confined to its loop. */
 final class DelaySettings {
     private static final long MILLIS = 1_000_000;
 
@@ -37,7 +37,7 @@ final class DelaySettings {
         }
     }
 
-    /** Nanoseconds; 0 for at once. */
+    /** Returns a random delay in nanoseconds; 0 for none. */
     long next(String storeId) {
         Bounds bounds = byStore.get(storeId);
         return bounds == null || bounds.max() == 0 ? 0 : random.nextLong(bounds.min(), bounds.max() + 1);

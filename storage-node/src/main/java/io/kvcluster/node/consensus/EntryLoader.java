@@ -7,9 +7,11 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Reads evicted entries back from the log, one request at a time for all groups of a core loop. On the loop. */
+/**
+ * Reads evicted entries back from the log, one request at a time for all groups of a core loop. Confined to that loop.
+ */
 final class EntryLoader {
-    /** Reads nothing, and is not called back, if it is no longer wanted when its turn comes. */
+    /** A request that is no longer wanted when it reaches the head of the queue is dropped without a callback. */
     private record Request(int partition, long first, int count, BooleanSupplier wanted, Consumer<List<byte[]>> done) {}
 
     private final RaftLog log;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Reads the payloads of one group's evicted entries. On the partition's loop. */
+/** Reads the payloads of one group's evicted entries. Confined to the partition's loop. */
 final class EvictedEntries {
     private final EntryLoader loader;
     private final int partition;
@@ -22,7 +22,7 @@ final class EvictedEntries {
         this.group = group;
     }
 
-    /** The log could not return an entry that it had made durable: the group must be opened again from what the disk holds. */
+    /** The log could not return a durable entry, so the group must be reopened from disk. */
     boolean isUnreadable() {
         return unreadable;
     }

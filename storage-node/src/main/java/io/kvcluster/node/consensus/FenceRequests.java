@@ -14,7 +14,7 @@ import io.kvcluster.proto.peer.FenceAnswer;
 import io.kvcluster.proto.peer.PeerMessage;
 import java.util.List;
 
-/** Fences keys here that a leader elsewhere takes over. */
+/** Serves the fence requests of a leader that promotes a key. */
 final class FenceRequests {
     private final List<PartitionReplica> replicas;
     private final GroupSettings settings;

@@ -10,8 +10,11 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom the replicas here follow. A leader with reads hears it at once, on the thread on which it asks. <b>Must</b>: a change is here before
- * anything that rests on it leaves this node, a vote above all.
+ * Publishes the leader that each local replica follows, so that leadership checks are served directly on the network
+ * thread.
+ *
+ * <p><b>Must</b>: a change is published here before any message that depends on it, in particular a vote, leaves the
+ * node.
  */
 final class FollowedLeaders {
     private final AtomicReferenceArray<Raft.@Nullable Followed> byPartition;
@@ -20,21 +23,21 @@ final class FollowedLeaders {
         this.byPartition = new AtomicReferenceArray<>(partitions);
     }
 
-    /** On the partition's loop, after each step of its group. */
-    @SuppressWarnings("ReferenceEquality") // one that is equal does no harm
+    /** Called on the partition's loop after each Raft step. */
+    @SuppressWarnings("ReferenceEquality") // a false mismatch only causes a redundant write
     void follows(int partition, Raft.@Nullable Followed leader) {
         if (byPartition.getPlain(partition) != leader) {
             byPartition.set(partition, leader);
         }
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     void serve(PeerRequest request) throws UnreadableException {
         ConfirmRequest question = request.message().getConfirmRequest();
         int groups = question.getPartitionsCount();
         if (question.getRingsCount() != groups || question.getElectionsCount() != groups) {
-            throw new UnreadableException("a question about " + groups + " groups with " + question.getRingsCount()
-                    + " rings and " + question.getElectionsCount() + " elections");
+            throw new UnreadableException("leadership check for " + groups + " groups has " + question.getRingsCount()
+                    + " ring epochs and " + question.getElectionsCount() + " election numbers");
         }
         ConfirmAnswer.Builder answer = ConfirmAnswer.newBuilder();
         for (int i = 0; i < groups; i++) {

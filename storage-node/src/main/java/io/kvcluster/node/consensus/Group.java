@@ -28,11 +28,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica of a partition's group: the host of the core, which it steps one event at a time, and carries out all that a step asks for
- * before the next. On the partition's loop.
+ * One replica of a partition's Raft group. It passes events to the Raft core one at a time and executes all effects of
+ * a step before the next. Confined to the partition's loop.
  */
 final class Group implements ReadQuestion.Reader {
-    /** How long a search waits for a leader to say what is committed. */
+    /** How long a key listing waits for pending entries to be stored. */
     private static final long SHOWN_NANOS = 1_000_000_000;
 
     private static final long LOOK_AGAIN_NANOS = 2_000_000;
@@ -58,7 +58,7 @@ final class Group implements ReadQuestion.Reader {
     private boolean closed;
     private final Successors successors;
 
-    /** As it was written last. */
+    /** The hard state as last written. */
     private GroupState state;
 
     private Effect.@Nullable Persist promised;
@@ -68,14 +68,14 @@ final class Group implements ReadQuestion.Reader {
     private long committed;
 
     private boolean loading;
-    /** Committed, and on its way into the copy. Entries after {@link #stored} and up to here are never evicted. */
+    /** The last index that is visible to reads. Entries after {@link #stored} and up to here are never evicted. */
     private long applied;
-    /** Durable there. */
+    /** The last index whose record is durable in the replica. */
     private long stored;
 
-    /** Entries up to this index were offered to the core, which may give them up. */
+    /** The last index that was offered to the core for compaction. */
     private long offered;
-    /** Size of the entries that were dropped since the state was written: the log keeps them until it is written again. */
+    /** Bytes compacted since the state was last written. The log on disk retains them until the next state write. */
     private long droppedBytes;
 
     private final Proposals proposals;
@@ -84,9 +84,12 @@ final class Group implements ReadQuestion.Reader {
     private final WantedRecords records;
     private long life;
     private final boolean openedDamaged;
-    /** After winning an election while incomplete: the leader serves once the copy has the entries up to this index. Otherwise 0. */
+    /**
+     * After winning an election while incomplete, the leader serves only once the entries up to this index are stored.
+     * Otherwise 0.
+     */
     private long servesFrom;
-    /** Whether enough replicas can take values, as found since the last tick. */
+    /** Caches, for one tick, that enough replicas have space for values. */
     private boolean acceptsValues;
     /** This replica declined entries for lack of space since the last maintenance. */
     private boolean declined;
@@ -129,9 +132,9 @@ final class Group implements ReadQuestion.Reader {
         this.core = new Raft(ties.storeId(), ties.settings().raft(), ties.random(), members, kept.stored());
     }
 
-    // --- one thing after the other
+    // --- task serialization
 
-    /** Runs it now, or after what is under way here. */
+    /** Runs the task now, or after the current task if called from one. */
     void run(Runnable task) {
         if (busy) {
             tasks.add(task);
@@ -150,7 +153,7 @@ final class Group implements ReadQuestion.Reader {
         step(event, 0, List.of());
     }
 
-    /** @param first index of the first of the entries that come with the event */
+    /** @param first the index of the first entry in {@code arriving} */
     private void step(Event event, long first, List<HeldEntry> arriving) {
         boolean wasWhole = core.isWhole();
         List<Effect> effects = core.step(event);
@@ -183,7 +186,7 @@ final class Group implements ReadQuestion.Reader {
         }
     }
 
-    // --- what happens
+    // --- events
 
     void tick() {
         lookForLeader();
@@ -199,7 +202,7 @@ final class Group implements ReadQuestion.Reader {
         }
     }
 
-    /** About once a second. */
+    /** Called about once a second. */
     void maintain() {
         wakeOthers();
         run(() -> {
@@ -214,17 +217,20 @@ final class Group implements ReadQuestion.Reader {
         });
         String from = leader;
         if (declined && from != null) {
-            ties.copies().wanted(partition, from); // repair brings the deletes that free space here
+            ties.copies().wanted(partition, from); // repair fetches the deletes that free space on this node
         }
         declined = false;
     }
 
-    /** Writes the records of committed entries without waiting for the next round. */
+    /** Writes the records of committed entries without waiting for the next batch. */
     void storeNow() {
         writer.hurry();
     }
 
-    /** Releases memory: drops stored entries that only these replicas lack, and evicts the payloads that are not needed now. */
+    /**
+     * Frees memory: compacts stored entries, leaving the given members behind, and evicts payloads that are not needed
+     * now.
+     */
     void shrink(Event.Lacking lacking) {
         if (entries.bytes() == 0) {
             return;
@@ -238,7 +244,7 @@ final class Group implements ReadQuestion.Reader {
         });
     }
 
-    /** @param stores whose disks are full */
+    /** @param stores the stores whose disks are full */
     void disksFull(Set<String> stores) {
         run(() -> step(new Event.DisksFull(stores)));
     }
@@ -250,12 +256,15 @@ final class Group implements ReadQuestion.Reader {
         }
     }
 
-    /** What was sent to the peer, or came from it, may be lost. */
+    /** Messages to and from the peer may have been lost. */
     void linkLost(String peer) {
         run(() -> step(new Event.LinkLost(peer)));
     }
 
-    /** A learner has no vote in a forced recovery, so it may hold committed entries that the new leader lacks. It has to start again. */
+    /**
+     * A learner has no vote in a forced recovery, so it may hold committed entries that the new leader lacks. It must
+     * restart empty.
+     */
     boolean isLearnerBefore(long recoveryEpoch) {
         return members.recoveryEpoch() < recoveryEpoch && members.learners().contains(ties.storeId());
     }
@@ -267,7 +276,10 @@ final class Group implements ReadQuestion.Reader {
         }
     }
 
-    /** Somebody wants a leader, and none is known: the first in the ring's list that can be reached stands, so that not all do at once. */
+    /**
+     * A client needs a leader and none is known. Only the first reachable voter in ring order campaigns, to avoid a
+     * split vote.
+     */
     void wanted() {
         String first = members.sets().getLast().voters().stream()
                 .filter(voter -> ties.peers().isLinked(voter))
@@ -286,7 +298,7 @@ final class Group implements ReadQuestion.Reader {
             run(() -> step(new Event.Received(from, accepted), append.previous().index() + 1, arriving));
         } else if (decoded != null) {
             if (decoded instanceof Message.PreVote) {
-                lookForLeader(); // the other one saw first that it is gone
+                lookForLeader(); // the sender may have noticed the leader's failure first
             }
             run(() -> step(new Event.Received(from, decoded)));
         }
@@ -313,7 +325,7 @@ final class Group implements ReadQuestion.Reader {
         return index > append.commit() && !members.canCommit(this::hasSpace);
     }
 
-    // --- the log
+    // --- persistence
 
     private void persist(Effect.Persist persist, long first, List<HeldEntry> arriving) {
         if (persist.start().index() > entries.last()
@@ -370,7 +382,7 @@ final class Group implements ReadQuestion.Reader {
         writeState(durable);
     }
 
-    // --- committed entries go into the copy
+    // --- applying committed entries
 
     /** Applies committed entries up to the first one that has to be read back from the log. */
     private void apply() {
@@ -432,7 +444,7 @@ final class Group implements ReadQuestion.Reader {
         releases.advance(applied);
     }
 
-    /** Drops the stored entries that no replica, or only these, may lack. */
+    /** Compacts stored entries, leaving at most the given members behind. */
     private void drop(Event.Lacking lacking) {
         long before = entries.bytes();
         offered = stored;
@@ -441,7 +453,7 @@ final class Group implements ReadQuestion.Reader {
         droppedBytes += before - entries.bytes();
     }
 
-    /** This replica has all that the store held, which had applied entries up to the index when they began to compare. */
+    /** A repair session copied all records that the peer held when it had stored the entries up to this index. */
     void copied(long itsApplied) {
         Place reached = records.reached(itsApplied, () -> leader);
         if (reached != null) {
@@ -449,7 +461,7 @@ final class Group implements ReadQuestion.Reader {
         }
     }
 
-    // --- for the operations of clients
+    // --- client operations
 
     boolean leads() {
         return ties.storeId().equals(leader);
@@ -463,7 +475,7 @@ final class Group implements ReadQuestion.Reader {
         return core.term();
     }
 
-    /** Entries up to this index are in the copy, durably. */
+    /** The last index whose record is durable in the replica. Also starts writing the pending records. */
     long storedUpTo() {
         writer.hurry();
         return stored;
@@ -473,17 +485,17 @@ final class Group implements ReadQuestion.Reader {
         return copy;
     }
 
-    /** The latest entry of the key, committed or not; null when the copy has the latest. */
+    /** The key's latest entry, committed or not; null if the stored record is current. */
     @Nullable HeldEntry newest(Key key) {
         return entries.newest(key);
     }
 
-    /** As {@link #newest}, of what is committed. */
+    /** Like {@link #newest}, but only among committed entries. */
     @Nullable HeldEntry newestCommitted(Key key) {
         return entries.newest(key, applied);
     }
 
-    /** Appends the record, or says why nothing happens. Only in a task of {@link #run}. */
+    /** Proposes the record. Returns null, or the reason for a refusal. Call only from a task of {@link #run}. */
     Effect.Refused.@Nullable Why propose(Key key, KeyRecord record, Proposal proposal) {
         HeldEntry entry = HeldEntry.of(core.term(), key, record);
         long index = core.last().index() + 1;
@@ -497,7 +509,7 @@ final class Group implements ReadQuestion.Reader {
         return why;
     }
 
-    /** Only in a task of {@link #run}. */
+    /** Starts ReadIndex for one read. Call only from a task of {@link #run}. */
     void read(ReadPoint read) {
         Set<String> confirmers = core.confirmers();
         if (confirmers == null) {
@@ -520,12 +532,15 @@ final class Group implements ReadQuestion.Reader {
         });
     }
 
-    /** Runs the task once the index is committed here, under any leader, unless it is abandoned first. Only in a task of {@link #run}. */
+    /**
+     * Runs the task once the index is committed under any leader, unless it is abandoned first. Call only from a task
+     * of {@link #run}.
+     */
     void whenCommitted(long index, BooleanSupplier abandoned, Runnable then) {
         reads.await(index, applied, abandoned, then);
     }
 
-    /** Tells when the copy has the entries that the log has now, but those that are cut meanwhile; false after a while. */
+    /** Reports true when all entries now in the log are stored or truncated, or false after a timeout. */
     void whenStored(Consumer<Boolean> then) {
         whenStored(core.last().index(), ties.clock().nanos() + SHOWN_NANOS, then);
     }
@@ -579,7 +594,7 @@ final class Group implements ReadQuestion.Reader {
         return ties.peers().isUp(member) && !ties.peers().isDiskFull(member);
     }
 
-    /** The copy of a leader that was incomplete may be ahead of its log, or still under repair. */
+    /** A leader that was incomplete may have records that are ahead of its log, or still under repair. */
     boolean isRecovering() {
         if (servesFrom > 0 && storedUpTo() >= servesFrom && !copy.suspect()) {
             servesFrom = 0;
@@ -596,7 +611,7 @@ final class Group implements ReadQuestion.Reader {
         return leaderlessTicks >= unhealthyTicks();
     }
 
-    /** It leads, and has been unable to commit for a while. */
+    /** Whether this replica leads but has been unable to commit for several seconds. */
     boolean isStalled() {
         return stalledTicks >= unhealthyTicks();
     }
@@ -605,26 +620,26 @@ final class Group implements ReadQuestion.Reader {
         return Math.max(UNHEALTHY_TICKS, 3L * ties.settings().raft().election());
     }
 
-    /** Another replica is to lead, before this one goes. */
+    /** Transfers leadership to another replica before a shutdown. */
     void transfer() {
         if (leads()) {
             successors.next(members).ifPresent(next -> run(() -> step(new Event.Transfer(next))));
         }
     }
 
-    /** It leads although another replica could, or what it proposed has no end yet. */
+    /** Whether shutdown should wait: a proposal is undecided, or this replica leads although another could. */
     boolean isBusy() {
         return !proposals.isEmpty() || (leads() && successors.hasAny(members));
     }
 
-    /** False after records were lost here, until all that may be missing is back. */
+    /** False from a data loss until a leader has restored this replica. */
     boolean isWhole() {
         return core.isWhole();
     }
 
     /**
-     * The group may sleep elsewhere, because it never had an entry. This replica cannot stand before it is whole, and only a leader tells it that it
-     * is: any message wakes the others, who elect one.
+     * An incomplete replica cannot campaign, and only a leader can restore it. The group may be dormant on the other
+     * replicas if it never had an entry; any message starts it there and triggers an election.
      */
     private void wakeOthers() {
         if (!isWhole() && leader == null) {
@@ -634,7 +649,7 @@ final class Group implements ReadQuestion.Reader {
         }
     }
 
-    /** Data that this group relies on was lost since it was opened, so it has to be opened again. */
+    /** Whether data was lost since the group was opened, in which case it must be reopened. */
     boolean lostData() {
         boolean damaged = copy.damaged();
         boolean nothingToLose = !isWhole() && core.last().index() == 0;
@@ -645,15 +660,20 @@ final class Group implements ReadQuestion.Reader {
     }
 
     /**
-     * It has entries, and the records include none that was committed under the ring of this epoch. <b>Must</b>: also after records were lost here, until all are back:
-     * that no entries are left does not say that there were none.
+     * Whether the log has entries, but none that was committed under this ring epoch is stored yet.
+     *
+     * <p><b>Must</b>: also true while the replica is incomplete, because an empty log does not prove that there were no
+     * entries.
      */
     boolean lacksEntriesBefore(long changedEpoch) {
         writer.hurry();
         return !isWhole() || (core.last().index() > 0 && !latestRing.isStoredUnder(changedEpoch, stored));
     }
 
-    /** This store is no member any more, or begins anew. What waits here hears nothing more. */
+    /**
+     * Closes the replica because this store left the group or must reopen it. Pending proposals end with an unknown
+     * outcome.
+     */
     void close() {
         closed = true;
         leader = null;

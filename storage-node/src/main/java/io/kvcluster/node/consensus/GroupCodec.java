@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Messages of the core as they travel. Entries go along as they lie in the log. */
+/** Converts Raft messages to and from protobuf. Entries have the same encoding on the wire and in the log. */
 final class GroupCodec {
     private static final int TERM = ProtoFields.message(GroupMessage.TERM_FIELD_NUMBER);
 
@@ -73,7 +73,7 @@ final class GroupCodec {
         return new Message.Replica(replica.getLife(), replica.getWhole());
     }
 
-    /** @param entries of an append */
+    /** @param entries the encoded entries, if the message is an append */
     static ByteString encode(Message message, List<ByteString> entries) {
         return switch (message) {
             case Message.Append append -> AppendCodec.encode(append, entries);
@@ -89,7 +89,7 @@ final class GroupCodec {
             case Message.PreVoteAnswer answer -> into.setPreVoteAnswer(vote(answer.granted(), answer.evidence()));
             case Message.Vote question -> into.setVote(encode(question.last()));
             case Message.VoteAnswer answer -> into.setVoteAnswer(vote(answer.granted(), answer.evidence()));
-            // As an append after the first place: members of any release answer it with a match of 0.
+            // Sent as a heartbeat after position 0, to which every release responds with a match index of 0.
             case Message.Confirm question ->
                 into.setAppend(GroupAppend.newBuilder()
                         .setPrevious(encode(Place.START))
@@ -107,12 +107,12 @@ final class GroupCodec {
             case Message.TakeOver _ -> into.setTakeOver(true);
             case Message.Outdated _ -> into.setOutdated(true);
             case Message.Append _, Message.Appended _ ->
-                throw new IllegalArgumentException("is written by hand: " + message);
+                throw new IllegalArgumentException("must be encoded by AppendCodec: " + message);
         }
         return into.build();
     }
 
-    /** Null for a kind that this release does not know. */
+    /** Returns null for a message type that this release does not know. */
     static @Nullable Message decode(ByteString message, AppendCodec.Entries entries) throws UnreadableException {
         try {
             CodedInputStream in = message.newCodedInput();
@@ -129,8 +129,7 @@ final class GroupCodec {
             }
             return decode(GroupMessage.parseFrom(message));
         } catch (IOException bad) {
-            throw new UnreadableException(
-                    "a message of a group, of " + message.size() + " bytes: " + bad.getMessage(), bad);
+            throw new UnreadableException("Raft message of " + message.size() + " bytes: " + bad.getMessage(), bad);
         }
     }
 
@@ -162,7 +161,7 @@ final class GroupCodec {
             case TAKE_OVER -> new Message.TakeOver(term);
             case OUTDATED -> new Message.Outdated(term);
             case KIND_NOT_SET, APPEND, APPENDED ->
-                null; // the last two have no term before them, which no release sends
+                null; // an append or its response without a leading term, which no release sends
         };
     }
 }

@@ -3,24 +3,24 @@ package io.kvcluster.node.consensus;
 import io.kvcluster.raft.Term;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of the groups, for metrics and logs. On core loops; must be cheap. */
+/** Raft events for metrics and logs. Called on core loops; must be fast. */
 public interface GroupEvents {
-    /** This store takes part in the partition's group. */
+    /** This store joined the partition's group. */
     default void began(int partition) {}
 
-    /** It does no more. */
+    /** This store left the partition's group. */
     default void ended(int partition) {}
 
-    /** @param leader null while none is known */
+    /** @param leader null if no leader is known */
     default void led(int partition, @Nullable String leader, Term term) {}
 
-    /** This store leads, and the slowest member lacks so many entries. Each tick. */
+    /** Called on each tick while this store leads, with the lag of the slowest member. */
     default void lags(int partition, long entries) {}
 
-    /** A key is the group's from now on. */
+    /** A key was promoted to the group. */
     default void tookOver(int partition) {}
 
-    /** The leader does not have the entries any more that this replica lacks: it gets records. */
+    /** This replica started a state transfer. */
     default void copies(int partition) {}
 
     GroupEvents NONE = new GroupEvents() {};

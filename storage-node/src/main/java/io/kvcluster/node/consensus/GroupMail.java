@@ -12,9 +12,9 @@ import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** What one replica of a group tells the others. On the partition's loop. */
+/** Sends one replica's Raft messages, reading evicted entries back when needed. Confined to the partition's loop. */
 final class GroupMail {
-    /** How long a message may wait for the ring under which it was sent. */
+    /** How long a message may wait at the receiver for the ring under which it was sent. */
     private static final int MESSAGE_MILLIS = 10_000;
 
     private final GroupTies ties;
@@ -76,7 +76,7 @@ final class GroupMail {
         return bytes;
     }
 
-    /** An append whose entries have left the log meanwhile is dropped, like a lost message. */
+    /** An append whose entries were compacted or truncated during the read is dropped, like a lost message. */
     private void load(String to, Message.Append append) {
         evicted.read(append.previous().index() + 1, append.entries(), loaded -> {
             if (!loaded.isEmpty()) {

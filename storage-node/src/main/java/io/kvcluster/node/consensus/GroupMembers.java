@@ -13,9 +13,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The members of a partition's group are those that the ring names. While the partition moves, the present and the next ones decide together. */
+/**
+ * Derives a group's membership from the ring. While the partition moves, the source and target replicas form a joint
+ * configuration.
+ */
 final class GroupMembers {
-    /** Each step of a group looks at its members. Many groups have the same, and one object for them stays in the processor's cache. */
+    /**
+     * Every Raft step reads the membership. Many groups have the same one, and a shared instance stays in the CPU
+     * cache.
+     */
     private static final Interner<Members> SHARED = Interners.newWeakInterner();
 
     private GroupMembers() {}
@@ -45,8 +51,10 @@ final class GroupMembers {
     }
 
     /**
-     * While the write quorum is lowered, the present voters commit with the lower one, so that the change does not need the member whose absence
-     * is the reason for it. <b>Must</b>: no lower than their elections allow, because the change may be cancelled.
+     * While the write quorum is being lowered, the current voters already commit with the lower quorum, so that the
+     * change does not need the member whose absence prompted it.
+     *
+     * <p><b>Must</b>: the quorum stays large enough to intersect their elections, because the change may be cancelled.
      */
     private static VoterSet relaxed(VoterSet present, VoterSet target) {
         int voters = present.voters().size();
@@ -55,7 +63,7 @@ final class GroupMembers {
         return new VoterSet(present.voters(), copies, present.gone());
     }
 
-    /** @param copies that make a write; 0 for a majority */
+    /** @param copies the commit quorum; 0 for a majority */
     private static VoterSet voters(List<Member> members, int copies) {
         Set<String> gone = stores(members.stream().filter(Member::getDiskGone).toList());
         List<String> voters = members.stream().map(Member::getStoreId).toList();

@@ -5,14 +5,14 @@ import io.kvcluster.raft.RaftConfig;
 import java.util.Set;
 
 /**
- * Times and bounds of groups.
+ * Timeouts and memory limits of the Raft groups.
  *
- * @param raft of the core
- * @param fewBytes of entries that a group keeps although every replica has them and their records. So few that entries die young: those of all
- *     groups together would fill the old generation again and again
- * @param keptBytes of entries that a group keeps for replicas that are away for a little while
- * @param mostBytes of entries that a group keeps for a replica that answers but stays behind; beyond that it gets records instead
- * @param memoryBytes budget of the node for the entries of all its groups
+ * @param fewBytes entry bytes that a group retains even if every replica has stored them. The value is small so that
+ *     entries die young; otherwise all groups together would repeatedly fill the old generation
+ * @param keptBytes entry bytes that a group retains for unreachable replicas
+ * @param mostBytes entry bytes that a group retains for a reachable but lagging replica, which gets a state transfer
+ *     beyond that
+ * @param memoryBytes the node's memory budget for the entries of all groups
  * @param broken rules that a test takes away
  */
 public record GroupSettings(
@@ -20,8 +20,8 @@ public record GroupSettings(
     static final long TICK_MILLIS = 50;
 
     /**
-     * The host alone gives entries up, when their records are in the copy. When a leader's process ends, the others notice it in the same moment:
-     * so far apart, no two of them stand at once, which would cost another half second.
+     * Only the host compacts the log, once the records are stored. All followers notice a leader's exit at the same
+     * moment, so the election stagger is wide enough to avoid a split vote, which would cost another half second.
      */
     private static final RaftConfig RAFT = RaftConfig.DEFAULT.standing(3, 1).keeping(Integer.MAX_VALUE);
 
@@ -36,7 +36,7 @@ public record GroupSettings(
         return !broken.contains(rule);
     }
 
-    /** Who may lack entries that a group gives up when it keeps so many bytes of them. */
+    /** The members that compaction may leave behind when a group retains this many bytes. */
     Event.Lacking lacking(long bytes) {
         if (bytes > mostBytes) {
             return Event.Lacking.ANYBODY;
@@ -44,7 +44,6 @@ public record GroupSettings(
         return bytes > keptBytes ? Event.Lacking.THE_SILENT : Event.Lacking.NOBODY;
     }
 
-    /** The same with other bounds. */
     public GroupSettings keeping(int few, int bytes, int most) {
         return new GroupSettings(raft, few, bytes, most, memoryBytes, broken);
     }

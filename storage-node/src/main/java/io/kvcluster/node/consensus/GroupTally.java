@@ -10,16 +10,16 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Who leads each group that this store takes part in, and what happened since the start. Any thread reads. */
+/** Tracks the leader of each local group and counts Raft events since startup. Any thread may read it. */
 final class GroupTally implements GroupEvents {
     private static final Standing BEGAN = new Standing(null, Term.NONE, 0);
 
-    /** @param lag entries that the slowest member lacks, when this store leads */
+    /** @param lag the lag of the slowest member in entries, if this store leads */
     private record Standing(@Nullable String leader, Term term, long lag) {}
 
     private final String storeId;
     private final GroupEvents next;
-    /** By partition; null for a group that does not run here. */
+    /** Indexed by partition; null if the group is not running on this node. */
     private final AtomicReferenceArray<@Nullable Standing> groups;
 
     private final LongAdder won = new LongAdder();
@@ -74,7 +74,7 @@ final class GroupTally implements GroupEvents {
         next.copies(partition);
     }
 
-    /** Null when no group runs here, or nobody leads it. */
+    /** Returns null if the group is not running on this node or has no leader. */
     @Nullable String leader(int partition) {
         Standing standing = groups.get(partition);
         return standing == null ? null : standing.leader();
@@ -97,7 +97,6 @@ final class GroupTally implements GroupEvents {
                 .findFirst();
     }
 
-    /** The groups that this store leads. */
     List<Groups.Led> led() {
         List<Groups.Led> led = new ArrayList<>();
         for (int partition = 0; partition < groups.length(); partition++) {

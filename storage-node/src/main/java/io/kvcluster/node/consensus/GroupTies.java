@@ -9,11 +9,11 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What the groups of one core loop share.
+ * The services that all groups of one core loop share.
  *
- * @param delays of entries on their way to followers, for experiments
- * @param followed of all loops
- * @param copies brings records to this replica when it lacks more entries than the leader keeps
+ * @param delays replication delays for fault injection
+ * @param followed shared by all loops
+ * @param copies starts state transfers
  */
 record GroupTies(
         String storeId,

@@ -23,18 +23,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The room's front: the groups of this node's partitions, on their loops. */
+/** The entry point of this package: routes calls to the Raft groups on each partition's loop. */
 public final class Groups implements GroupLeaders {
-    /**
-     * What it is joined to.
-     *
-     * @param rings the ring in use, null before the first; any thread
-     * @param replicas by partition; partition p belongs to loop p mod size of {@code loops}
-     * @param randoms a source of chance for each loop
-     * @param copies brings records of another store here
-     * @param firstGroup runs when this store takes part in a group from now on, for good: members that know of none are refused then. Any thread
-     * @param fenced hears of a key that is fenced here, and that no leader has taken over for a while: a strong read ends that
-     */
+    /** Dependencies. */
     public record Setup(
             String storeId,
             Clock clock,
@@ -57,26 +48,26 @@ public final class Groups implements GroupLeaders {
         }
     }
 
-    /** On the partition's loop. */
+    /** Starts state transfers. Called on the partition's loop. */
     public interface CopyRequests {
-        /** This store is to have all that the other one holds of the partition; {@link #exchanged} tells when it has. */
+        /** Copies all of the partition's records from the other store. {@link #exchanged} reports completion. */
         void wanted(int partition, String storeId);
     }
 
-    /** On the partition's loop. */
+    /** Receives keys that have stayed fenced without a completed promotion. Called on the partition's loop. */
     public interface FencedKeys {
         void waits(int partition, Key key);
     }
 
     /**
-     * What the groups do, and did since the start.
+     * Current state and counters since startup.
      *
-     * @param led by this store
-     * @param leaderless take part here, and know no leader
-     * @param lag entries that the slowest member of a group lacks which this store leads
-     * @param won elections
-     * @param takenOver keys, from their quorums
-     * @param copies times that this store lacked more entries than a leader still had, and got records
+     * @param led groups that this store leads
+     * @param leaderless local groups without a known leader
+     * @param lag the largest follower lag, in entries, among the groups that this store leads
+     * @param won elections won
+     * @param takenOver keys promoted
+     * @param copies state transfers started
      */
     public record Report(int led, int leaderless, long lag, long won, long takenOver, long copies) {}
 
@@ -134,15 +125,15 @@ public final class Groups implements GroupLeaders {
         }
     }
 
-    /** Any thread, once. */
+    /** Call once, from any thread. */
     public void start() {
         loops.forEach(loop -> loop.loop().post(loop::start));
     }
 
     /**
-     * Other replicas are to lead. Any thread, before {@link #stop}.
+     * Transfers all leaderships. Call before {@link #stop}, from any thread.
      *
-     * @param done runs when they do, or this took too long
+     * @param done runs on completion or timeout
      */
     public void handOver(Runnable done) {
         AtomicInteger busy = new AtomicInteger(loops.size());
@@ -156,7 +147,7 @@ public final class Groups implements GroupLeaders {
         }
     }
 
-    /** They do nothing more. Any thread. */
+    /** Thread-safe. */
     public void stop() {
         loops.forEach(loop -> loop.loop().post(loop::stop));
     }
@@ -173,22 +164,28 @@ public final class Groups implements GroupLeaders {
         table.onPartition(BodyCase.FENCE_REQUEST, new FenceRequests(setup.replicas(), setup.settings())::serve);
     }
 
-    /** This store has all that the other one held when it had applied the group's entries up to an index. On the partition's loop. */
+    /**
+     * A repair session copied all records that the peer held when it had stored the entries up to this index. Call on
+     * the partition's loop.
+     */
     public void exchanged(int partition, long itsApplied) {
         of(partition).exchanged(partition, itsApplied);
     }
 
-    /** Index up to which the partition's copy has the group's entries, durably. On the partition's loop. */
+    /** The last index whose record is durable in the replica. Call on the partition's loop. */
     public long applied(int partition) {
         return of(partition).applied(partition);
     }
 
-    /** Whether the records may lack a write that was committed before the partition changed at this epoch. On the partition's loop. */
+    /**
+     * Whether the stored records may lack a write that was committed before the partition changed at this epoch. Call
+     * on the partition's loop.
+     */
     public boolean lacksEntriesBefore(int partition, long changedEpoch) {
         return of(partition).lacksEntriesBefore(partition, changedEpoch);
     }
 
-    /** False while the partition is damaged and its group has not recorded that yet. On the partition's loop. */
+    /** False while the partition is damaged and its group has not recorded that yet. Call on the partition's loop. */
     public boolean hasRecordedDamage(int partition) {
         return of(partition).hasRecordedDamage(partition);
     }
@@ -198,22 +195,22 @@ public final class Groups implements GroupLeaders {
         return capable.missing();
     }
 
-    /** The partition's group lost records here that are not back yet: this replica's vote proves nothing until then. Any thread. */
+    /** Whether this replica lost data and has not been restored yet. Thread-safe. */
     public boolean isIncomplete(int partition) {
         return of(partition).incomplete().contains(partition);
     }
 
-    /** One for each partition that moves and that this store holds. Any thread. */
+    /** The state of each moving partition that this store holds. Thread-safe. */
     public List<MovingGroup> moving() {
         return loops.stream().flatMap(loop -> loop.moving().stream()).toList();
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     public Report report() {
         return tally.report();
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     public Health health() {
         List<Health> all = loops.stream().map(LoopGroups::health).toList();
         return new Health(
@@ -227,7 +224,7 @@ public final class Groups implements GroupLeaders {
         return all.stream().map(partitions).flatMap(List::stream).sorted().toList();
     }
 
-    /** Heap that the entries of all groups take. Any thread. */
+    /** Heap used by the entries of all groups. Thread-safe. */
     public long memoryBytes() {
         return loops.stream().mapToLong(LoopGroups::memoryUsed).sum();
     }
@@ -239,23 +236,26 @@ public final class Groups implements GroupLeaders {
     /**
      * A group that this store leads.
      *
-     * @param ring epoch in which the group got its present members; the first part of the term
-     * @param election its number under that ring; the second part
-     * @param lag entries that the slowest member lacks
+     * @param ring the first part of the term: the epoch of the last membership change
+     * @param election the second part of the term
+     * @param lag the lag of the slowest member, in entries
      */
     public record Led(int partition, long ring, long election, long lag) {}
 
-    /** Any thread. */
+    /** Thread-safe. */
     public List<Led> led() {
         return tally.led();
     }
 
-    /** The store that leads the partition's group, as this one knows; null also when it takes no part. Any thread. */
+    /** The store ID of the partition's leader; null if it is unknown or this store is not in the group. Thread-safe. */
     public @Nullable String knownLeader(int partition) {
         return tally.leader(partition);
     }
 
-    /** The store that leads more than half of the groups here; after a fail-over it is known partition by partition. Any thread. */
+    /**
+     * The store that leads more than half of the local groups. After a failover, the new leader becomes known one
+     * partition at a time. Thread-safe.
+     */
     public Optional<String> leaderOfMost() {
         return tally.leaderOfMost();
     }

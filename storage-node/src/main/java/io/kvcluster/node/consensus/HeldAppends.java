@@ -9,8 +9,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Entries on their way to one follower that is to get them later. What has no entries goes at once, as if the held ones had not been sent yet:
- * the follower knows its leader, and reads are confirmed. On the loop.
+ * Delays appends to one follower, for fault injection. Heartbeats are sent immediately, as if the delayed entries did
+ * not exist yet, so that the follower keeps its leader and reads are confirmed. Confined to its loop.
  */
 final class HeldAppends {
     /** @see GroupCodec#encode */
@@ -40,7 +40,7 @@ final class HeldAppends {
         return held.isEmpty();
     }
 
-    /** @param message of the append, which may repeat what is held; then it takes the place of that */
+    /** @param message the encoded append; it replaces any delayed appends that it repeats */
     void hold(Message.Append append, ByteString message, long delayNanos) {
         long now = clock.nanos();
         long due = now + delayNanos;
@@ -55,7 +55,7 @@ final class HeldAppends {
         releaseLater();
     }
 
-    /** The timer may come a moment early: it and the clock need not agree. */
+    /** The timer may fire slightly early, because it need not agree with the clock. */
     private void releaseLater() {
         if (!awaited && !held.isEmpty()) {
             awaited = true;
@@ -73,7 +73,7 @@ final class HeldAppends {
         releaseLater();
     }
 
-    /** What the leader would say had it not sent the held entries. */
+    /** The heartbeat that the leader would send if it had not sent the delayed entries. */
     Message.Append withoutHeld(Message.Append beat) {
         Place previous = held.getFirst().previous();
         return previous.index() >= beat.previous().index()

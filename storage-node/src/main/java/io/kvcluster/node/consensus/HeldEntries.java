@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The entries that this replica keeps, by index; and by key those whose records the copy of the partition does not have yet. */
+/** The retained entries of one replica by index, and the entries that are not stored yet by key. */
 final class HeldEntries {
     private final List<HeldEntry> entries = new ArrayList<>();
     private final Map<Key, HeldEntry> newest = new HashMap<>();
@@ -25,7 +25,7 @@ final class HeldEntries {
     private long first;
     private long bytes;
 
-    /** @param first index of the next entry */
+    /** @param first the index of the next entry */
     HeldEntries(long first, RaftMemory memory) {
         this.memory = memory;
         this.first = first;
@@ -39,7 +39,7 @@ final class HeldEntries {
         return first + entries.size() - 1;
     }
 
-    /** Size in the log of all that are kept, evicted or not. */
+    /** The encoded size of all retained entries, including evicted ones. */
     long bytes() {
         return bytes;
     }
@@ -57,10 +57,10 @@ final class HeldEntries {
     }
 
     /**
-     * Of a message.
+     * Decodes the entries of an append.
      *
-     * @param after index of the entry before them
-     * @param entries gets each, in order
+     * @param after the index before the first entry
+     * @param entries receives the decoded entries in order
      */
     List<Entry> same(long after, List<ByteString> sent, List<HeldEntry> entries) throws UnreadableException {
         List<Entry> known = new ArrayList<>(sent.size());
@@ -73,7 +73,7 @@ final class HeldEntries {
         return known;
     }
 
-    /** The entry of these bytes: the one that is here, if it came before. To compare is much less work than to decode. */
+    /** Reuses the cached entry if the bytes are a retransmission, because comparing is much cheaper than decoding. */
     private HeldEntry same(long index, ByteString bytes) throws UnreadableException {
         if (has(index) && !get(index).isEvicted() && get(index).bytes().equals(bytes)) {
             return get(index);
@@ -92,7 +92,7 @@ final class HeldEntries {
         }
     }
 
-    /** Entries from this index on are void. */
+    /** Removes the entries from this index on. */
     void cut(long from) {
         while (last() >= from && !entries.isEmpty()) {
             HeldEntry entry = entries.removeLast();
@@ -117,14 +117,14 @@ final class HeldEntries {
         }
     }
 
-    /** The copy has everything up to this index in another way, and nothing follows it here. */
+    /** Empties the cache after a state transfer up to this index. */
     void restart(long after) {
         cut(first);
         newest.clear();
         first = after + 1;
     }
 
-    /** The copy has the entry's record, so that older ones of the key say nothing any more. */
+    /** Marks the entry and the key's older entries as stored. */
     void stored(HeldEntry entry) {
         HeldEntry each = entry;
         while (each != null) {
@@ -166,11 +166,11 @@ final class HeldEntries {
     }
 
     /**
-     * The entry releases a key and is on its way into the copy.
+     * Whether the entry releases a key and its record is not stored yet.
      *
-     * @param applied as of {@link #ahead}
+     * @param applied as in {@link #ahead}
      */
-    @SuppressWarnings("ReferenceEquality") // whether it is this entry that is the newest
+    @SuppressWarnings("ReferenceEquality") // compares entry identity
     boolean isUnstoredRelease(long index, long applied) {
         if (!has(index)) {
             return false;
@@ -179,7 +179,7 @@ final class HeldEntries {
         return entry.isRelease && entry.key != null && newest(entry.key, applied) == entry;
     }
 
-    /** Gives up entries up to this index; all of them are stored. */
+    /** Removes the entries up to this index, which must all be stored. */
     void drop(long upTo) {
         int count = (int) (upTo - first + 1);
         if (count > 0) {
@@ -190,7 +190,7 @@ final class HeldEntries {
         }
     }
 
-    /** @param applied index of the last entry that is committed */
+    /** @param applied supplies the last applied index */
     GroupSide.Ahead ahead(LongSupplier applied) {
         return new GroupSide.Ahead() {
             @Override
@@ -215,12 +215,12 @@ final class HeldEntries {
         };
     }
 
-    /** The latest entry of the key; null when the copy of the partition has the latest. */
+    /** The key's latest entry; null if the stored record is current. */
     @Nullable HeldEntry newest(Key key) {
         return newest.get(key);
     }
 
-    /** As {@link #newest}, among entries up to an index. */
+    /** Like {@link #newest}, among the entries up to an index. */
     @Nullable HeldEntry newest(Key key, long upTo) {
         HeldEntry entry = newest.get(key);
         while (entry != null && entry.index > upTo) {

@@ -29,27 +29,27 @@ final class HeldEntry {
     final Entry entry;
     /** Null while evicted. */
     private @Nullable ByteString bytes;
-    /** Null when the entry only begins a term. */
+    /** Null for the no-op entry that starts a term. */
     final @Nullable Key key;
 
-    /** It gives a deleted key back to its quorums. */
+    /** Whether the entry releases a deleted key to leaderless quorums. */
     final boolean isRelease;
 
-    /** It writes a value: it is neither a delete nor the beginning of a term. */
+    /** False for a delete and for a no-op entry. */
     final boolean hasValue;
 
-    /** Null also while evicted, and when the copy of the partition has it. */
+    /** Null for a no-op entry, while evicted, and once stored. */
     @Nullable KeyRecord record;
     /** Stands in for the record while it is evicted. */
     private @Nullable RecordMeta evictedMeta;
-    /** The entry before it with the same key that is not in the copy yet either. */
+    /** The key's previous entry, if that is not stored yet either. */
     @Nullable HeldEntry older;
 
     long index;
-    /** The copy of the partition has the record durably, or a later one. */
+    /** Whether this record, or a later one of the key, is durable in the replica. */
     boolean stored;
 
-    /** The record as the copy keeps it: a part of {@link #bytes}, because many entries wait in memory. */
+    /** The encoded record. A slice of {@link #bytes}, to save memory. */
     private ByteString encoded;
 
     private HeldEntry(
@@ -71,7 +71,7 @@ final class HeldEntry {
 
     static HeldEntry of(Term term, Key key, KeyRecord record) {
         byte[] name = key.bytes();
-        // the record is the last field, and is encoded where it will lie
+        // the record is the last field, so it is encoded in place
         int recordBytes = RecordCodec.encodedBytes(record);
         byte[] all = new byte
                 [ProtoFields.framed(ProtoFields.size(term))
@@ -110,7 +110,7 @@ final class HeldEntry {
                 }
             }
         } catch (IOException bad) {
-            throw new UnreadableException("an entry of " + bytes.size() + " bytes: " + bad.getMessage(), bad);
+            throw new UnreadableException("Raft entry of " + bytes.size() + " bytes: " + bad.getMessage(), bad);
         }
         return key.isEmpty()
                 ? new HeldEntry(new Entry(term, 0), bytes, null, null, ByteString.EMPTY)
@@ -118,7 +118,7 @@ final class HeldEntry {
                         new Entry(term, bytes.size()), bytes, Received.key(key), Received.record(record), record);
     }
 
-    /** Decodes an entry of the log; null if the bytes are no entry. */
+    /** Decodes an entry from the log. Returns null if the bytes are malformed. */
     static @Nullable HeldEntry decodeOrNull(byte[] bytes) {
         try {
             return decode(UnsafeByteOperations.unsafeWrap(bytes));
@@ -140,17 +140,17 @@ final class HeldEntry {
         return bytes == null;
     }
 
-    /** Only while it is not evicted. */
+    /** Must not be called while the entry is evicted. */
     ByteString bytes() {
         return Objects.requireNonNull(bytes, "the entry is evicted");
     }
 
-    /** Null when the entry has no key, or the copy of the partition has its record. */
+    /** Null for a no-op entry and once stored. */
     @Nullable RecordMeta meta() {
         return record != null ? record.meta() : evictedMeta;
     }
 
-    /** The entry that begins a term has no payload to evict. */
+    /** A no-op entry has no payload to evict. */
     void evict() {
         if (key != null) {
             evictedMeta = meta();
@@ -189,7 +189,6 @@ final class HeldEntry {
         return OVERHEAD_BYTES + (key == null ? 0 : key.bytes().length);
     }
 
-    /** The record as the copy keeps it. */
     byte[] encoded() {
         return encoded.toByteArray();
     }

@@ -14,14 +14,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the disk has of a group when this replica takes part in it again. */
+/** The persisted state from which a group is reopened. */
 record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
-    /** Past every vote that may be lost with the log. */
+    /** Added to the election number to skip every term in which a lost vote may have been cast. */
     private static final long LOST_ELECTIONS = 1 << 20;
 
     static final KeptGroup NOTHING = new KeptGroup(Stored.NOTHING, GroupState.getDefaultInstance(), List.of());
 
-    /** With the entries up to the first damaged one. */
+    /** Includes the entries before the first damaged one. */
     static KeptGroup of(RaftLog.Kept<HeldEntry> kept) throws UnreadableException {
         byte[] bytes = kept.state();
         if (bytes == null) {
@@ -30,11 +30,14 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
         try {
             return of(GroupState.parseFrom(bytes), kept.entries());
         } catch (InvalidProtocolBufferException bad) {
-            throw new UnreadableException("the state of a group: " + bad.getMessage(), bad);
+            throw new UnreadableException("Raft state: " + bad.getMessage(), bad);
         }
     }
 
-    /** The ring under which it was last written; without any, no copy was begun later. */
+    /**
+     * The ring epoch of the persisted term. Without readable state, returns the maximum, so that the state never counts
+     * as older than the replica.
+     */
     static long ring(RaftLog.Kept<HeldEntry> kept) {
         byte[] bytes = kept.state();
         try {
@@ -69,7 +72,7 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
                 lastVotes);
     }
 
-    /** @param released as of {@link #released} */
+    /** @param released see {@link #released} */
     static GroupState state(Effect.Persist persist, long released) {
         GroupState.Builder state = GroupState.newBuilder()
                 .setTerm(GroupCodec.encode(persist.term()))
@@ -90,19 +93,19 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
     }
 
     /**
-     * Index of the last entry that gave a key back and is in the copy. What the log has of such keys up to there is <b>not</b> to be applied
-     * again: quorums may have written them since.
+     * The index of the last stored entry that released a key. Entries of released keys up to this index <b>must not</b>
+     * be applied again, because quorum writes may have changed those keys since.
      */
     long released() {
         return state.getReleased();
     }
 
     /**
-     * Of a replica that lost entries but has its term, its vote and its records. It knows how far its log reached, so its vote still proves that
-     * a candidate with such a log is up to date.
+     * The state of a replica that lost entries but kept its term, vote and records. It knows how far its log reached,
+     * so its vote still proves that a candidate with such a log is up to date.
      *
-     * @param found from which this was made
-     * @param epoch of the ring in use
+     * @param found the log contents from which this state was read
+     * @param epoch the current ring epoch
      */
     KeptGroup withDamagedEntries(RaftLog.Kept<HeldEntry> found, long epoch) {
         GroupState.Builder next =
@@ -125,11 +128,12 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
     }
 
     /**
-     * Of a replica that may have lost anything, also its latest state. Term and life are derived from the time as well, because an older state
-     * may be all that is left of an earlier loss.
+     * The state of a replica that may have lost anything, including its latest hard state. The term and data generation
+     * also derive from the time, because the surviving state may predate an earlier loss.
      *
-     * @param groupEpoch of the group's members: it may have voted under that ring since this was written
-     * @param epoch of the ring in use
+     * @param groupEpoch the epoch of the group's membership; the replica may have voted under it since this state was
+     *     written
+     * @param epoch the current ring epoch
      */
     KeptGroup withUnknownLoss(long groupEpoch, long epoch, long nowMillis) {
         Term term = new Term(
@@ -154,7 +158,7 @@ record KeptGroup(Stored stored, GroupState state, List<HeldEntry> entries) {
         return stored.start().index() + entries.size();
     }
 
-    /** Replaces what the log holds of the group by this. */
+    /** A write that replaces the group's log with this state. */
     RaftLog.Write toWrite() {
         return new RaftLog.Write(state.toByteArray(), stored.start().index(), last(), List.of());
     }

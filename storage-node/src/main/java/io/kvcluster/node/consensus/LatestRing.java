@@ -1,11 +1,11 @@
 package io.kvcluster.node.consensus;
 
-/** The latest ring whose members committed an entry, and the first that they did. */
+/** Tracks the latest ring epoch under which an entry was committed, and the index of its first entry. */
 final class LatestRing {
     private long epoch;
     private long first;
 
-    /** @param epoch of the entries that are not here any more */
+    /** @param epoch the epoch of the last compacted entry */
     LatestRing(long epoch) {
         this.epoch = epoch;
     }
@@ -17,7 +17,11 @@ final class LatestRing {
         }
     }
 
-    /** The copy has an entry that the members of this ring, or of a later one, committed. @param stored index up to which it has them */
+    /**
+     * Whether an entry that was committed under this epoch or a later one is stored.
+     *
+     * @param stored the last stored index
+     */
     boolean isStoredUnder(long ring, long stored) {
         return epoch >= ring && stored >= first;
     }

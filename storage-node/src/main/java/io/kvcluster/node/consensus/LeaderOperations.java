@@ -29,8 +29,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader of a partition's group does for clients. It judges conditions by its whole log, committed or not, and answers nothing before
- * the entries that the answer rests on are committed. On the partition's loop.
+ * Serves reads and writes on the leader of a partition's group. Conditions are evaluated against the whole log,
+ * including uncommitted entries, but no response is sent before the entries that it depends on are committed. Confined
+ * to the partition's loop.
  */
 final class LeaderOperations {
     private static final long LOOK_AGAIN_NANOS = 20_000_000;
@@ -42,7 +43,7 @@ final class LeaderOperations {
     private final int partition;
     private final Supplier<Ring> rings;
     private final Supplier<ConflictPolicy> policies;
-    /** Keys that are being taken over, and what waits for that. */
+    /** The operations that wait for each key promotion in progress. */
     private final Map<Key, List<Waiter>> takenOver = new HashMap<>();
 
     private record Waiter(Answer answer, Runnable again) {}
@@ -88,7 +89,7 @@ final class LeaderOperations {
         }
     }
 
-    /** False if the operation is over: its deadline has passed, or it has been refused now. */
+    /** Returns false if the operation has timed out or was refused by this call. */
     private boolean mayServe(Answer answer) {
         if (answer.isAbandoned()) {
             return false;
@@ -138,7 +139,10 @@ final class LeaderOperations {
         }
     }
 
-    /** What it was judged by may never be committed: the answer is the committed version, or the write is judged again. */
+    /**
+     * The condition failed against an entry that may never commit. Either report the committed version after a
+     * leadership check, or evaluate the write again.
+     */
     private void confirmMismatch(Write write, Condition condition, Answer answer) {
         if (!ties.keeps(GroupRule.CONFIRM_A_MISMATCH)) {
             RecordMeta current = owned(write.key(), answer, () -> tryWrite(write, answer));
@@ -160,7 +164,8 @@ final class LeaderOperations {
                     RecordMeta meta = held.meta();
                     long version = meta == null ? 0 : version(meta);
                     if (condition.holds(version)) {
-                        afterLatest(write.key(), answer, () -> tryWrite(write, answer)); // it made the difference
+                        // an uncommitted entry caused the mismatch
+                        afterLatest(write.key(), answer, () -> tryWrite(write, answer));
                     } else if (meta != null && isExpired(meta)) {
                         deleteExpired(write.key(), meta, answer, () -> tryWrite(write, answer));
                     } else {
@@ -169,7 +174,7 @@ final class LeaderOperations {
                 }));
     }
 
-    /** Runs when it is known what became of the latest write of the key. */
+    /** Runs the task once the key's latest entry is committed or replaced. */
     private void afterLatest(Key key, Answer answer, Runnable then) {
         HeldEntry latest = group.newest(key);
         group.whenCommitted(latest == null ? 0 : latest.index, answer::isAbandoned, () -> group.run(then));
@@ -180,10 +185,11 @@ final class LeaderOperations {
     }
 
     /**
-     * The first entry of a key says what its quorums had written; until that is committed, there is nothing to show.
+     * A promoted key's first entry holds the result of its quorum writes, so the key cannot be read before that entry
+     * commits.
      *
-     * @param again runs when it is
-     * @param now runs when it was before
+     * @param again runs after the entry commits, if it is still uncommitted
+     * @param now runs if it is already committed
      */
     private void whenAdopted(Key key, Answer answer, Runnable again, Runnable now) {
         HeldEntry latest = group.newest(key);
@@ -203,7 +209,7 @@ final class LeaderOperations {
         return meta != null && meta.generation() == KeyRecord.OWNED;
     }
 
-    /** The version of the live value; 0 for none. */
+    /** The version of the live value; 0 if there is none. */
     private long version(RecordMeta meta) {
         if (meta.siblings().isEmpty()) {
             return 0;
@@ -294,8 +300,8 @@ final class LeaderOperations {
     }
 
     /**
-     * <b>Must</b>: no response reveals that a value has expired before its deletion is committed. A later leader, whose clock may be behind,
-     * would find it alive.
+     * <b>Must</b>: no response reveals that a value has expired before its deletion is committed. A later leader with a
+     * slower clock would otherwise return the value again.
      *
      * @param again repeats the operation afterwards
      */
@@ -339,9 +345,12 @@ final class LeaderOperations {
         });
     }
 
-    // --- keys that the group does not decide on yet
+    // --- key promotion and release
 
-    /** What the latest entry, or the copy, says of a key that the group owns. Null when it does not, or cannot: then the answer is given, or comes after {@code again}. */
+    /**
+     * Returns the latest metadata of a key that the group owns. Otherwise returns null, after either refusing the
+     * operation or scheduling {@code again} to run once the key is promoted.
+     */
     private @Nullable RecordMeta owned(Key key, Answer answer, Runnable again) {
         if (!group.leads()) {
             answer.refused(Unserved.NOT_THE_LEADER);
@@ -352,7 +361,7 @@ final class LeaderOperations {
             if (!entry.isRelease || isOnlyWriter()) {
                 return entry.meta();
             }
-            group.storedUpTo(); // soon: it is of the quorums when the copies say so
+            group.storedUpTo(); // store the release now; the key can be promoted again afterwards
             ties.loop().after(LOOK_AGAIN_NANOS, () -> group.run(again));
             return null;
         }
@@ -378,8 +387,11 @@ final class LeaderOperations {
     }
 
     /**
-     * The copy here has all that quorums wrote before the partition got its single leader, so that it need not ask for it. <b>Must</b>: not once
-     * quorums may soon write again: then an entry that is not committed yet could hide a write that they acknowledged.
+     * In single-leader mode the local replica has every earlier quorum write, so a promotion need not query other
+     * replicas.
+     *
+     * <p><b>Must</b>: false once quorum writes may resume, because an uncommitted entry could then hide an acknowledged
+     * write.
      */
     private boolean isOnlyWriter() {
         Ring ring = rings.get();
@@ -389,8 +401,8 @@ final class LeaderOperations {
     }
 
     /**
-     * Gives a key back to its quorums of which every replica knows that nothing is left, so that it can be collected. Under other policies than
-     * last-writer-wins the group would not get it again.
+     * Releases a deleted key to leaderless quorums, so that its tombstone can be collected. Requires last-writer-wins,
+     * because the key could not be promoted again under another policy.
      */
     void release(Key key) {
         group.run(() -> {
@@ -412,7 +424,7 @@ final class LeaderOperations {
         });
     }
 
-    /** @param valueBytes of the key in the copy here, as an estimate of what the replicas will send */
+    /** @param valueBytes the size of the local value, as an estimate of each replica's response */
     private void takeOver(Key key, long valueBytes, Waiter waiter) {
         List<Waiter> waiting = takenOver.get(key);
         if (waiting != null) {
@@ -433,7 +445,7 @@ final class LeaderOperations {
             ties.loop()
                     .after(
                             LOOK_AGAIN_NANOS,
-                            () -> group.run(waiter.again())); // a replica reconnects, or is about to count as down
+                            () -> group.run(waiter.again())); // a replica is reconnecting, or will soon be marked down
             return;
         }
         takenOver.put(key, new ArrayList<>(List.of(waiter)));
@@ -484,14 +496,17 @@ final class LeaderOperations {
         }
     }
 
-    /** Nothing gets a stamp too: without one, what some store kept of it would beat a write of years later. Empty while no stamp may be given. */
+    /**
+     * An absent key is promoted as a tombstone with a timestamp. Without one, a leftover copy of the record would win
+     * over any later write. Returns empty while no timestamp is available.
+     */
     private Optional<KeyRecord> adopted(KeyRecord merged) {
         return merged.siblings().isEmpty()
                 ? group.copy().written(merged.meta(), null, Expiry.NEVER)
                 : Optional.of(merged.of(KeyRecord.OWNED));
     }
 
-    /** All that waits looks again, after this task. */
+    /** Retries the waiting operations after the current task. */
     private void goOn(Key key) {
         List<Waiter> waiting = takenOver.remove(key);
         if (waiting != null) {

@@ -5,7 +5,7 @@ import io.kvcluster.node.replica.GroupSide;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Keys that a leader fenced and that nobody decides on, because it went away. On the loop. */
+/** Finds keys that remain fenced because their leader failed during the promotion. Confined to its loop. */
 final class LeftFences {
     private final Groups.FencedKeys fenced;
     private Set<Key> before = new HashSet<>();
@@ -15,7 +15,7 @@ final class LeftFences {
         this.fenced = fenced;
     }
 
-    /** Tells of each key that was fenced the last time too. */
+    /** Reports each key that was also fenced in the previous scan. */
     void look(int partition, GroupSide copy) {
         for (Key key : copy.fenced()) {
             now.add(key);
@@ -25,7 +25,7 @@ final class LeftFences {
         }
     }
 
-    /** All partitions were looked at. */
+    /** Ends a scan of all partitions. */
     void end() {
         before = now;
         now = new HashSet<>();

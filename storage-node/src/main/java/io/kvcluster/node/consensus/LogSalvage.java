@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Applies the intact entries of a damaged Raft log before the log is discarded. <b>Must</b>: only for the sole voter of a group, whose durable
- * entries are all committed. One entry is in memory at a time for all groups of a core loop. On the loop.
+ * Applies the intact entries of a damaged Raft log before the log is discarded. Only one entry is in memory at a time
+ * for all groups of a core loop. Confined to that loop.
+ *
+ * <p><b>Must</b>: used only for the sole voter of a group, whose durable entries are all committed.
  */
 final class LogSalvage {
     private static final long RETRY_NANOS = 50_000_000;

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The groups of one core loop. A group that never had an entry sleeps: it begins with the first operation that needs it, or with the first
- * message of another replica. On the loop.
+ * The Raft groups of one core loop. A group that never had an entry is dormant: it starts with the first operation that
+ * needs it or the first message from another replica. Confined to its loop.
  */
 final class LoopGroups {
     private static final Logger LOG = LoggerFactory.getLogger(LoopGroups.class);
@@ -51,7 +51,7 @@ final class LoopGroups {
     private final Groups.Setup setup;
     private final GroupTies ties;
     private final CapableMembers capable;
-    private final Map<Integer, Hosted> groups; // so large that they are in their order
+    private final Map<Integer, Hosted> groups; // sized so that iteration follows partition order
 
     private final LeftFences fences;
     private final ReturnedLinks links;
@@ -60,7 +60,7 @@ final class LoopGroups {
     private @Nullable Ring followed;
     private volatile List<MovingGroup> moving = List.of();
     private volatile Set<Integer> incomplete = Set.of();
-    /** Partitions of which the disk has not told yet what it has of their groups. */
+    /** Partitions whose Raft state has not been read from disk yet. */
     private final Set<Integer> unknown = new HashSet<>();
 
     /** Partitions that were damaged when the node started: they may have lost every trace of their groups. */
@@ -74,7 +74,7 @@ final class LoopGroups {
     private boolean stopped;
     private @Nullable Runnable whenHandedOver;
     private long handOverUntil;
-    /** Somebody took this store for a leader since the last tick. */
+    /** Whether a client operation was routed to this node since the last tick. */
     private boolean asked;
 
     private record Hosted(Group group, LeaderOperations operations, Releases releases) {}
@@ -94,14 +94,14 @@ final class LoopGroups {
         return ties.loop();
     }
 
-    // --- time
+    // --- timers
 
     void start() {
         shrunkNanos = ties.clock().nanos();
         tick();
     }
 
-    /** @param done runs when no group is led here any more that another replica could lead, and each operation has its answer */
+    /** @param done runs when all transferable leaderships are transferred and all proposals are decided */
     void handOver(Runnable done) {
         whenHandedOver = done;
         handOverUntil = ties.clock().nanos() + HAND_OVER_NANOS;
@@ -169,12 +169,12 @@ final class LoopGroups {
                 .toList();
     }
 
-    /** As of the last few ticks. Any thread. */
+    /** A snapshot from the last few ticks. Thread-safe. */
     Groups.Health health() {
         return health;
     }
 
-    /** As {@link #health}. */
+    /** A snapshot from the last few ticks. Thread-safe. */
     long memoryUsed() {
         return memoryUsed;
     }
@@ -193,7 +193,7 @@ final class LoopGroups {
         }
     }
 
-    /** With each tick, and between ticks when operations or entries arrive. */
+    /** Runs on each tick, and between ticks when operations or entries arrive. */
     private void relieveMemory() {
         RaftMemory memory = ties.memory();
         boolean pressed = memory.isUnderPressure();
@@ -217,7 +217,7 @@ final class LoopGroups {
         }
     }
 
-    /** Not while a partition moves: who joins may lack what was deleted before. */
+    /** Keys are not released while the partition moves, because a joining replica may not have the deletion yet. */
     private void release() {
         Ring ring = followed;
         if (ring != null && capable.canRelease()) {
@@ -238,10 +238,10 @@ final class LoopGroups {
         fences.end();
     }
 
-    // --- the ring
+    // --- ring changes
 
-    /** Before a message is judged, too: it waited until the ring was here under which it was sent. */
-    @SuppressWarnings("ReferenceEquality") // an equal ring that is another object is only looked at again
+    /** Also runs before a message is handled, because the message may have waited for this ring. */
+    @SuppressWarnings("ReferenceEquality") // a false mismatch only repeats the update
     private void followRing() {
         Ring ring = setup.rings().get();
         if (ring != null && ring != followed) {
@@ -277,12 +277,12 @@ final class LoopGroups {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Partitions whose groups have lost records here that are not back yet. As of the last tick. Any thread. */
+    /** Partitions whose replicas lost data and are not restored yet, as of the last tick. Thread-safe. */
     Set<Integer> incomplete() {
         return incomplete;
     }
 
-    /** Partitions with a single leader have one before the first client asks. */
+    /** In single-leader mode, groups start before the first request. */
     private void openLed() {
         Ring ring = followed;
         if (ring == null || ring.table().getMode() != Mode.SINGLE_LEADER) {
@@ -313,7 +313,7 @@ final class LoopGroups {
         return hosted == null ? unknown.contains(partition) : hosted.group().lacksEntriesBefore(changedEpoch);
     }
 
-    /** As of the last tick. Any thread. */
+    /** As of the last tick. Thread-safe. */
     List<MovingGroup> moving() {
         return moving;
     }
@@ -338,14 +338,16 @@ final class LoopGroups {
         ties.events().ended(partition);
     }
 
-    /** Not while the copy here is an older one, which is given up before the partition is copied anew. */
+    /**
+     * False while a joining store still has an outdated replica, which is dropped before the partition is copied again.
+     */
     private boolean takesPart(Ring ring, int partition) {
         GroupSide copy = setup.replicas().get(partition).group();
         boolean outdated = ring.joins(partition, ties.storeId()) && copy.copyBegun() != ring.copyEpoch(partition);
         return ring.isHolder(partition, ties.storeId()) && !outdated;
     }
 
-    /** After a start: groups that had entries go on. */
+    /** Reopens the groups that have persisted state after a restart. */
     private void wakeKept() {
         for (int partition = number;
                 partition < setup.replicas().size();
@@ -356,11 +358,11 @@ final class LoopGroups {
         }
     }
 
-    // --- a group begins
+    // --- opening a group
 
     /** A group that is being read from the disk. */
     private static final class Opening {
-        /** Messages and operations that arrived meanwhile. */
+        /** Messages and operations that arrived during the read. */
         final List<Runnable> waiting = new ArrayList<>();
 
         Predicate<RaftLog.Kept<HeldEntry>> wanted;
@@ -394,7 +396,7 @@ final class LoopGroups {
         open(partition, _ -> true);
     }
 
-    /** @param wanted decides by what the disk holds whether the group begins */
+    /** @param wanted decides from the persisted state whether to start the group */
     private void open(int partition, Predicate<RaftLog.Kept<HeldEntry>> wanted) {
         if (groups.containsKey(partition)) {
             return;
@@ -459,8 +461,8 @@ final class LoopGroups {
     }
 
     /**
-     * A store that joins and copies the partition has promised nothing yet. What it kept of a group is of an earlier time, or went with the
-     * copy that was begun since.
+     * A joining store has made no Raft promises yet. Any persisted state belongs to an earlier membership or to a
+     * replica that has since been dropped.
      */
     private boolean isNew(int partition, RaftLog.Kept<HeldEntry> found, GroupSide copy) {
         Ring ring = ring();
@@ -482,7 +484,7 @@ final class LoopGroups {
     /** A store that a forced recovery excluded has no current ring. Its operations in flight end under the last one. */
     private Ring ring() {
         Ring ring = setup.rings().get();
-        return ring != null ? ring : Objects.requireNonNull(followed, "a group runs without a ring");
+        return ring != null ? ring : Objects.requireNonNull(followed, "a Raft group is running without a ring");
     }
 
     private void end(int partition) {
@@ -532,7 +534,7 @@ final class LoopGroups {
         return hosted == null ? 0 : hosted.group().storedUpTo();
     }
 
-    /** The copy here has the key's record of this version, or a later one. */
+    /** Whether the local replica has this version of the key or a later one. */
     boolean holds(int partition, Key key, long version) {
         RecordMeta meta = setup.replicas().get(partition).group().shown(key);
         return meta != null && meta.generation() == KeyRecord.OWNED && meta.greatestHlc() >= version;

@@ -1,9 +1,9 @@
 package io.kvcluster.node.consensus;
 
 /**
- * How a partition's group stands with its move.
+ * The state of a partition's Raft group during a move.
  *
- * @param changedEpoch of the partition, in the ring that this node follows
- * @param waits this store has entries of the group, and knows of none that the members of that ring committed
+ * @param changedEpoch the epoch of the partition's last change in this node's ring
+ * @param waits this store has Raft entries, but has not stored one that was committed under that epoch
  */
 public record MovingGroup(int partition, long changedEpoch, boolean waits) {}

@@ -1,13 +1,13 @@
 package io.kvcluster.node.consensus;
 
-/** Hears what becomes of an entry that this replica proposed. One of them, once. */
+/** Receives the outcome of a proposal. At most one outcome is reported. */
 interface Proposal {
     default void committed() {}
 
-    /** It never will be. */
+    /** The entry was replaced and will never commit. */
     default void lost() {}
 
-    /** This replica hears no more of it. */
+    /** This replica can no longer determine the outcome. */
     default void unknown() {}
 
     /** Its client has stopped waiting. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What this replica proposed, until it is known what became of it. On the partition's loop. */
+/** This replica's undecided proposals. Confined to the partition's loop. */
 final class Proposals {
     private record Proposed(HeldEntry entry, Proposal proposal) {}
 
@@ -33,12 +33,12 @@ final class Proposals {
         waiting.values().removeIf(proposed -> proposed.proposal().isAbandoned());
     }
 
-    /** The core refused it. */
+    /** Removes a proposal that the core refused. */
     void withdraw(long index) {
         waiting.remove(index);
     }
 
-    /** At one index and in one term there is one entry, also when this replica gave it up and got it again. */
+    /** The index and term identify an entry, even if this replica truncated it and received it again. */
     void decided(long index, HeldEntry committed) {
         Proposed own = waiting.remove(index);
         if (own == null) {
@@ -51,7 +51,7 @@ final class Proposals {
         }
     }
 
-    /** Those up to the index were committed, or not: the entries are not here any more. */
+    /** Reports an unknown outcome for the proposals up to the index, whose entries are no longer available. */
     void forget(long upTo) {
         for (Long index : List.copyOf(waiting.keySet())) {
             Proposed gone = index <= upTo ? waiting.remove(index) : null;

@@ -9,7 +9,7 @@ import io.kvcluster.raft.Place;
 import io.kvcluster.raft.Term;
 import java.io.IOException;
 
-/** Fields of the busiest messages as protobuf writes them: numbers, without those that are 0, and messages within messages. */
+/** Protobuf encoding helpers for the most frequent messages. Like protobuf, they omit fields that are 0. */
 final class ProtoFields {
     private static final int RING = number(GroupTerm.RING_FIELD_NUMBER);
     private static final int ELECTION = number(GroupTerm.ELECTION_FIELD_NUMBER);
@@ -18,12 +18,12 @@ final class ProtoFields {
 
     private ProtoFields() {}
 
-    /** The tag before a number. */
+    /** The tag of a varint field. */
     static int number(int field) {
         return field << 3 | WireFormat.WIRETYPE_VARINT;
     }
 
-    /** The tag before a message, or bytes. */
+    /** The tag of a message or bytes field. */
     static int message(int field) {
         return field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     }
@@ -41,19 +41,19 @@ final class ProtoFields {
         return size(GroupPlace.INDEX_FIELD_NUMBER, place.index()) + framed(size(place.term()));
     }
 
-    /** With a tag of one byte and the length. */
+    /** The size including a one-byte tag and the length prefix. */
     static int framed(int bytes) {
         return 1 + CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
     }
 
-    // --- written
+    // --- encoding
     static void write(CodedOutputStream out, int field, long value) throws IOException {
         if (value != 0) {
             out.writeUInt64(field, value);
         }
     }
 
-    /** The tag and the length; the message or the bytes follow. */
+    /** Writes the tag and the length of a message or bytes field. */
     static void begin(CodedOutputStream out, int field, int bytes) throws IOException {
         out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
         out.writeUInt32NoTag(bytes);
@@ -71,7 +71,7 @@ final class ProtoFields {
         write(out, GroupPlace.TERM_FIELD_NUMBER, place.term());
     }
 
-    // --- read
+    // --- decoding
     static Term term(CodedInputStream in) throws IOException {
         int outer = in.pushLimit(in.readRawVarint32());
         long ring = 0;

@@ -3,11 +3,12 @@ package io.kvcluster.node.consensus;
 import java.util.function.LongSupplier;
 
 /**
- * One core loop's share of the node's budget for Raft entries, in memory and on disk. Every entry is in the log, so its payload can be evicted and read back;
- * only entries that are being written, or whose client is waiting, have to stay in memory. On the loop.
+ * One core loop's share of the node's budget for Raft entries, in memory and on disk. Every entry is in the log, so its
+ * payload can be evicted and read back; only entries that are being written, or whose client is waiting, must stay in
+ * memory. Confined to its loop.
  *
- * <p>Proposals stop at two thirds of the budget. The rest is for entries from other leaders and for applying committed entries, so that two
- * leaders never wait for each other's memory.
+ * <p>Proposals stop at two thirds of the budget. The rest is for entries from other leaders and for applying committed
+ * entries, so that two leaders never wait for each other's memory.
  */
 final class RaftMemory {
     private final long limit;
@@ -16,7 +17,7 @@ final class RaftMemory {
     private long unstored;
     private long metadata;
 
-    /** @param headroom bytes of entries whose records the disk is sure to have space for */
+    /** @param headroom the bytes of records for which the disk is guaranteed to have space */
     RaftMemory(long limit, LongSupplier headroom) {
         this.headroom = headroom;
         this.limit = limit;

@@ -1,9 +1,11 @@
 package io.kvcluster.node.consensus;
 
-/** A read that waits until this replica is known to lead, and to have applied all that was committed then. */
+/**
+ * A read that waits for ReadIndex: until leadership is confirmed and the entries committed at its arrival are applied.
+ */
 interface ReadPoint {
     void reached();
 
-    /** Another replica leads, perhaps. */
+    /** Leadership could not be confirmed. */
     void lost();
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** Who waits for a group: reads until the core confirms them, then until what they have to show is committed here. */
+/** Tracks reads until the core confirms their read index, and then until that index is applied. */
 final class ReadPoints {
     private record Waiter(BooleanSupplier abandoned, Runnable then) {}
 
@@ -15,7 +15,7 @@ final class ReadPoints {
     private final TreeMap<Long, List<Waiter>> behind = new TreeMap<>();
     private long tokens;
 
-    /** Its token for the core. */
+    /** Returns the token that identifies the read to the core. */
     long add(ReadPoint read) {
         asked.put(++tokens, read);
         return tokens;
@@ -25,7 +25,11 @@ final class ReadPoints {
         take(token).lost();
     }
 
-    /** The core confirmed it. @param applied index up to which entries are committed here */
+    /**
+     * The core confirmed the read.
+     *
+     * @param applied the last applied index
+     */
     void readable(long token, long index, long applied) {
         await(index, applied, take(token)::reached);
     }
@@ -59,7 +63,7 @@ final class ReadPoints {
     private ReadPoint take(long token) {
         ReadPoint read = asked.remove(token);
         if (read == null) {
-            throw new IllegalStateException("read " + token + " ended twice");
+            throw new IllegalStateException("read " + token + " was completed twice");
         }
         return read;
     }

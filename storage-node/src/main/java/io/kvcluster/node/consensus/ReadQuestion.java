@@ -5,16 +5,16 @@ import io.kvcluster.raft.Term;
 import java.util.Set;
 
 /**
- * A read that waits until as few members as needed say that they follow this leader. They are asked for the reads of many groups together, and without
- * the core, which is asked when one of them does not say so. On the loop.
+ * The fast path of ReadIndex: one read that waits for a minimal quorum to confirm leadership. The checks are batched
+ * across groups and bypass the Raft core, which is used only if a member does not confirm. Confined to its loop.
  */
 final class ReadQuestion implements Confirmations.Asker {
-    /** One replica's group. */
+    /** Receives the result. */
     interface Reader {
-        /** So much was committed when the read came, and this replica led after that. */
+        /** Leadership is confirmed, so the read may proceed at this index. */
         void mayRead(ReadPoint read, long index);
 
-        /** The core has to find out who leads. */
+        /** A member did not confirm, so the Raft core must check leadership. */
         void doubts(ReadPoint read, String silent);
     }
 
@@ -22,7 +22,7 @@ final class ReadQuestion implements Confirmations.Asker {
     private final Raft core;
     private final ReadPoint read;
     private final Term term;
-    /** Committed when the read came. */
+    /** The commit index when the read arrived. */
     private final long index;
 
     private int missing;

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Advances {@link KeptGroup#released()}: the index up to which every entry that releases a key is in the replica's records. Releases that
- * are stored while one write of the marker is under way share the next write. On the partition's loop.
+ * Advances {@link KeptGroup#released()}: the index up to which every entry that releases a key is stored. Releases that
+ * are stored while one write of the marker is in flight share the next write. Confined to the partition's loop.
  */
 final class ReleaseMarker {
     /** Makes the marker durable. */
@@ -22,7 +22,7 @@ final class ReleaseMarker {
     private final TreeMap<Long, HeldEntry> waiting = new TreeMap<>();
 
     private long released;
-    /** No release up to this index is still on its way into the records. */
+    /** No release up to this index is still waiting to be stored. */
     private long checked;
 
     private boolean writing;
@@ -46,7 +46,7 @@ final class ReleaseMarker {
         }
     }
 
-    /** @param applied index of the last committed entry */
+    /** @param applied the last applied index */
     void advance(long applied) {
         if (writing || waiting.isEmpty()) {
             return;

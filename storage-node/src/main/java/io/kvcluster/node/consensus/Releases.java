@@ -5,16 +5,19 @@ import io.kvcluster.node.replica.GroupSide;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Looks for deleted keys that a leader may give back to their quorums, a slice at a time. On the partition's loop. */
+/**
+ * Scans incrementally for deleted keys that the leader can release to leaderless quorums. Confined to the partition's
+ * loop.
+ */
 final class Releases {
     private static final int ROWS = 256;
 
     private final GroupSide copy;
     private final Consumer<Key> release;
     private Optional<Key> after = Optional.empty();
-    /** The watermark of the pass under way. */
+    /** The watermark of the current scan. */
     private long watermark;
-    /** That of the last whole pass. */
+    /** The watermark of the last completed scan. */
     private long seen;
 
     Releases(GroupSide copy, Consumer<Key> release) {

@@ -7,7 +7,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Peers that are linked again. What was sent to them before is lost, and a leader would wait long for its answers. */
+/**
+ * Detects peers that have reconnected. Earlier messages to them are lost, so the leader should resend without waiting
+ * for a timeout.
+ */
 final class ReturnedLinks {
     private final Peers peers;
     private final Set<String> linked = new HashSet<>();
@@ -16,7 +19,7 @@ final class ReturnedLinks {
         this.peers = peers;
     }
 
-    /** Those that returned since the last call. */
+    /** Returns the peers that reconnected since the last call. */
     List<String> among(List<Member> members) {
         List<String> returned = new ArrayList<>();
         for (Member member : members) {

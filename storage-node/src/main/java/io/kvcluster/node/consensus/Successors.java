@@ -4,7 +4,7 @@ import io.kvcluster.raft.Members;
 import java.util.List;
 import java.util.Optional;
 
-/** Who may lead a group in place of this store, one after the other. */
+/** Chooses the targets of leadership transfers, round-robin. */
 final class Successors {
     private final GroupTies ties;
     private int asked;

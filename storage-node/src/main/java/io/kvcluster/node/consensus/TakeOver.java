@@ -24,8 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The leader takes a key over from its quorums: it fences enough replicas, each of which answers with what it holds and takes nothing of a
- * quorum from then on. So the merge of the answers has every write that a quorum acknowledged. On the partition's loop.
+ * Promotes a key from leaderless quorums to the Raft group. The leader fences enough replicas to intersect every
+ * quorum. Each fenced replica returns its record and refuses further quorum writes, so the merged responses contain
+ * every acknowledged write. Confined to the partition's loop.
  */
 final class TakeOver {
     private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -40,7 +41,7 @@ final class TakeOver {
     private final Term term;
     private final Listener listener;
     private final Set<String> fenced = new HashSet<>();
-    /** What this store holds is in the merge. */
+    /** Whether the local record is part of the merge. */
     private boolean ownRead;
 
     private KeyRecord merged = KeyRecord.EMPTY;
@@ -51,14 +52,24 @@ final class TakeOver {
         /** An operation still waits for the key. */
         boolean isWanted();
 
-        /** Nothing but the group writes the key any more. @param merged all that any quorum acknowledged */
+        /**
+         * Only the group can write the key from now on.
+         *
+         * @param merged includes every acknowledged quorum write
+         */
         void fenced(KeyRecord merged);
 
-        /** Another leader was faster, or another ring changed the partition: whoever wants the key looks again. */
+        /**
+         * The promotion was abandoned, because the leader or the ring changed or the key is already promoted. Waiting
+         * operations must retry.
+         */
         void outdated();
     }
 
-    /** @param byOwnCopy each replica has all that a quorum acknowledged, and none takes more of them */
+    /**
+     * @param byOwnCopy the local replica has every acknowledged quorum write and no more are accepted, so no other
+     *     replica is queried
+     */
     TakeOver(GroupTies ties, Group group, Ring ring, int partition, boolean byOwnCopy, Key key, Listener listener) {
         this.ties = ties;
         this.group = group;
@@ -70,12 +81,15 @@ final class TakeOver {
         this.listener = listener;
     }
 
-    /** Whether these replicas are enough to finish. A fence blocks the key at the quorum levels, so none is made otherwise. */
+    /**
+     * Whether these replicas are enough to finish. A fence blocks the key at the quorum levels, so no replica is fenced
+     * otherwise.
+     */
     boolean canFinishWith(Predicate<String> available) {
         return isEnough(available);
     }
 
-    /** @param bytes of memory to reserve for the replicas' records */
+    /** @param bytes memory to reserve for the replicas' records */
     void start(long bytes) {
         reservedBytes = bytes;
         ties.memory().charge(bytes, 0);
@@ -129,7 +143,9 @@ final class TakeOver {
         });
     }
 
-    /** The disk here has no room for a fence, and the others' may do: only what this store holds is needed of it. */
+    /**
+     * The local disk has no space for a fence. The other replicas' fences may suffice, so only read the local record.
+     */
     private void readWithoutFence(Member member) {
         group.copy().read(key, new ReadListener() {
             @Override
@@ -153,7 +169,7 @@ final class TakeOver {
 
     private void answered(Member member, byte[] encoded, boolean isFenced) {
         if (!isCurrent()) {
-            return; // also if the group is closed, and runs no more tasks
+            return; // also covers a closed group, which runs no more tasks
         }
         group.run(() -> {
             if (!isCurrent()) {
@@ -168,7 +184,7 @@ final class TakeOver {
                 return;
             }
             if (record.generation() != 0 && record.generation() != KeyRecord.FENCED) {
-                end(listener::outdated); // what a group decided, whose entries are not in both copies yet
+                end(listener::outdated); // the group already owned the key, but that entry is not stored here yet
                 return;
             }
             merged = ConflictPolicy.LAST_WRITER_WINS.merge(merged, record.of(0)).record();
@@ -209,8 +225,8 @@ final class TakeOver {
     }
 
     /**
-     * The chosen replicas intersect every majority and, if the quorums of level eventual overlap, each of its write quorums and read quorums.
-     * Replicas whose disks are gone lower the number to all that are left.
+     * Whether the chosen replicas intersect every majority and, if the quorums of level eventual overlap, each of its
+     * read and write quorums. Replicas whose disks are lost lower the requirement to all remaining replicas.
      */
     private boolean isEnough(Predicate<String> chosen, List<Member> replicas, int read, int write) {
         int needed = Math.max(

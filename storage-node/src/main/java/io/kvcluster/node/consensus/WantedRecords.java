@@ -4,9 +4,12 @@ import io.kvcluster.raft.Place;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What one replica of a group gets as records, because the leader has not kept the entries. On the partition's loop. */
+/**
+ * A state transfer to this replica, needed because the leader has compacted the missing entries. Confined to the
+ * partition's loop.
+ */
 final class WantedRecords {
-    /** Between two comparisons with a leader whose own copy is behind. */
+    /** The delay before another repair session with a leader that has not stored the required entries yet. */
     private static final long AGAIN_NANOS = 100_000_000;
 
     private final GroupTies ties;
@@ -26,10 +29,10 @@ final class WantedRecords {
     }
 
     /**
-     * This replica has all that the leader held when it had applied entries up to an index.
+     * Handles a completed repair session with a leader that had stored the entries up to an index.
      *
-     * @param leader of the moment in which they compare again; null for none
-     * @return the place that is reached by that; null for none
+     * @param leader supplies the current leader, or null, for a retry
+     * @return the position that the transfer reached, or null if it is not complete
      */
     @Nullable Place reached(long itsApplied, Supplier<@Nullable String> leader) {
         Place reached = wanted;

@@ -1,10 +1,18 @@
 /**
- * The Raft groups of the partitions, each on the core loop of its partition. {@link io.kvcluster.node.consensus.Group} is one replica of one
- * group: it carries out what the pure core in module {@code raft} asks for, in the store's log, over the peers' links, and in the
- * partition's copy. {@link io.kvcluster.node.consensus.Groups} is the room's front.
+ * Hosts one Raft group per partition, on the partition's core loop (ADR 27).
+ * <ul>
+ * <li>{@link io.kvcluster.node.consensus.Groups} is the entry point, and {@link io.kvcluster.node.consensus.LoopGroups}
+ * holds the groups of one loop.
+ * <li>{@link io.kvcluster.node.consensus.Group} is one replica of one group. It drives the state machine of module
+ * {@code raft} and executes its effects on the log, the peer connections and the partition's records.
+ * <li>{@link io.kvcluster.node.consensus.LeaderOperations} serves reads and writes on the leader.
+ * <li>{@link io.kvcluster.node.consensus.TakeOver} moves a key from leaderless quorums to the group before its first
+ * strong write.
+ * </ul>
  *
- * <p>An entry is a whole record, as the leader decided it. When it is committed each replica writes it into its copy of the partition like
- * any other record; until that is durable the entry stands for it.
+ * <p>An entry contains a key's complete new record. An entry is <em>applied</em> when it is committed and visible to
+ * reads, and <em>stored</em> when its record is also durable in the partition's replica. Until then, reads are served
+ * from the entry.
  */
 @NullMarked
 package io.kvcluster.node.consensus;

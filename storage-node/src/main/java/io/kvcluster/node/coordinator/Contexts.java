@@ -6,21 +6,21 @@ import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.KeyRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Records to what clients see of them, and causal contexts to opaque tokens and back. */
+/** Converts records to client results, and causal contexts to and from opaque tokens. */
 interface Contexts {
-    /** The token of a record: covers every version in it. */
+    /** A token that covers every version in the record. */
     byte[] token(Key key, KeyRecord record);
 
-    /** @param nowMillis of an HLC: what has expired by then counts as deleted */
+    /** @param nowMillis the HLC time; versions that have expired by then count as deleted */
     Outcome read(Key key, @Nullable KeyRecord record, long nowMillis, Outcome.Service service);
 
     sealed interface Given {
-        /** @param unvouched the part of it that names stores which the ring does not */
+        /** @param unvouched the context entries of stores that are not in the ring */
         record Valid(Context context, Context unvouched) implements Given {}
 
         record Invalid(String why) implements Given {}
     }
 
-    /** The context of a client's token; an empty token is an empty context. */
+    /** Decodes a client's token. An empty token is an empty context. */
     Given given(Key key, byte[] token);
 }

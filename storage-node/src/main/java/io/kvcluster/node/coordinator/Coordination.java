@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The room's front: what coordinates clients' operations, and what serves those of other coordinators. */
+/** The entry point of this package: wires the coordinator and the handlers for other coordinators' requests. */
 public final class Coordination {
     private final Coordinator coordinator;
     private final PeerRequests requests;
@@ -23,9 +23,9 @@ public final class Coordination {
     private final KeySearch finder;
 
     /**
-     * Users' resolvers.
+     * Custom conflict resolvers.
      *
-     * @param name of the one in force, null for none; any thread
+     * @param name supplies the active resolver's name, or null; called on any thread
      */
     public record Custom(Supplier<@Nullable String> name, Resolvers resolvers) {}
 
@@ -115,7 +115,6 @@ public final class Coordination {
         this.finder = new KeySearch(setup, localKeys);
     }
 
-    /** Serves clients' commands. */
     public CommandHandler handler() {
         return coordinator;
     }
@@ -130,18 +129,18 @@ public final class Coordination {
         return finder;
     }
 
-    /** Serves peers' questions about replicas here, and the operations that they forward. */
+    /** Registers the handlers for replica requests and forwarded operations. */
     public void serve(RequestTable table) {
         requests.fill(table);
         localKeys.fill(table);
     }
 
-    /** Serve from now on. Any thread. */
+    /** Starts accepting commands. Thread-safe. */
     public void open() {
         coordinator.open();
     }
 
-    /** Refuse clients' new commands from now on; those in flight go on, and peers are served. Any thread. */
+    /** Refuses new client commands. Commands in flight and peer requests continue. Thread-safe. */
     public void close() {
         coordinator.close();
     }

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Takes commands from any thread to the core loop of their key's partition, and chooses the protocol that serves each. */
+/** Accepts commands on any thread, posts each to its partition's core loop, and selects the protocol that serves it. */
 public final class Coordinator implements CommandHandler, KeyLister {
-    /** A core loop with the number of commands that it has in flight. */
+    /** A core loop and its number of commands in flight. */
     static final class Lane {
         final Loop loop;
         private int inFlight;
@@ -27,7 +27,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
             this.loop = loop;
         }
 
-        /** False when there are too many. On the loop, as {@link #leave}. */
+        /** Returns false at the limit. Call this and {@link #leave} on the loop. */
         boolean enter() {
             if (inFlight >= Limits.OPERATIONS_IN_FLIGHT_PER_LOOP) {
                 return false;
@@ -52,8 +52,8 @@ public final class Coordinator implements CommandHandler, KeyLister {
     private volatile @Nullable Reason closed = Reason.STARTING;
 
     /**
-     * @param rings the ring in use, null before the first
-     * @param replicas by partition
+     * @param rings supplies the current ring, or null before the first
+     * @param replicas indexed by partition
      * @param loops partition p belongs to loop p mod size
      */
     Coordinator(
@@ -75,8 +75,8 @@ public final class Coordinator implements CommandHandler, KeyLister {
     }
 
     /**
-     * By the mode of the partition; without a single leader by the level, until a replica says that the partition's group decides on the key. On
-     * the partition's loop.
+     * Selects by the partition's mode, then by the consistency level. A Raft-owned key goes to the leader at every
+     * level. Call on the partition's loop.
      */
     Protocol protocol(Execution execution, Ring ring) {
         if (ring.isWrittenByLeader(execution.partition())) {
@@ -88,12 +88,12 @@ public final class Coordinator implements CommandHandler, KeyLister {
         };
     }
 
-    /** From now on commands are served. Any thread. */
+    /** Starts accepting commands. Thread-safe. */
     public void open() {
         closed = null;
     }
 
-    /** From now on commands are refused; those in flight go on. Any thread. */
+    /** Refuses new commands. Commands in flight continue. Thread-safe. */
     public void close() {
         closed = Reason.SHUTTING_DOWN;
     }
@@ -162,10 +162,12 @@ public final class Coordinator implements CommandHandler, KeyLister {
     Outcome.NotApplied overloaded() {
         node.events().overloaded();
         return new Outcome.NotApplied(
-                Reason.OVERLOADED, true, "node " + node.name() + " has as many operations in flight as it takes");
+                Reason.OVERLOADED,
+                true,
+                "node " + node.name() + " is overloaded: too many operations in flight; retry with backoff");
     }
 
-    /** The level asked for, or the ring's; a condition holds at one level only. */
+    /** The requested level, or the cluster's default. A conditional write is always strong. */
     private static ConsistencyLevel levelOf(Command command, Ring ring) {
         if (command.request().condition() != null) {
             return ConsistencyLevel.STRONG;

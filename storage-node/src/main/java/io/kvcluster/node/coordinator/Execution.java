@@ -9,8 +9,8 @@ import io.kvcluster.ring.Ring;
 import java.util.function.Consumer;
 
 /**
- * The execution of one client's command: a task for the core loop of its key's partition, then in the hands of a {@link Protocol}
- * until it has its outcome.
+ * The lifecycle of one client command. It is posted to the partition's core loop and handed to a {@link Protocol},
+ * which completes it with an outcome.
  */
 final class Execution implements Runnable {
     private final Coordinator coordinator;
@@ -21,13 +21,13 @@ final class Execution implements Runnable {
     private final OperationTrace trace;
     private final Consumer<Outcome> done;
     private long startedNanos;
-    /** The partition's group decides on the key. */
+    /** The key is known to be fenced or Raft-owned. */
     private boolean owned;
 
     /** A lookup on behalf of another execution, which is not an operation of a client. */
     private boolean internal;
 
-    /** @param level the one asked for, or the ring's */
+    /** @param level the requested level, or the cluster's default */
     Execution(
             Coordinator coordinator,
             Coordinator.Lane lane,
@@ -81,7 +81,7 @@ final class Execution implements Runnable {
         };
     }
 
-    /** It was not admitted. Any thread. */
+    /** Completes a command that was not admitted. Thread-safe. */
     void refuse(Outcome.NotApplied why) {
         trace.finished(null, why);
         done.accept(why);
@@ -97,13 +97,13 @@ final class Execution implements Runnable {
         }
         startedNanos = coordinator.node.clock().nanos();
         if (deadlineNanos() - startedNanos <= 0) {
-            end(new Outcome.NotApplied(Reason.TIMEOUT, true, "the deadline had passed before the work began"));
+            end(new Outcome.NotApplied(Reason.TIMEOUT, true, "the deadline expired before the operation started"));
         } else {
             serve(coordinator.node.rings().current());
         }
     }
 
-    /** Another node takes this one for the leader of the key's group. Else this one coordinates, and may ask the leader itself. */
+    /** Whether another node forwarded the command to this one as the Raft leader. */
     boolean isForLeader() {
         return command.request().forwarded() && command.request().level() == ConsistencyLevel.STRONG;
     }
@@ -112,13 +112,13 @@ final class Execution implements Runnable {
         return owned;
     }
 
-    /** A replica said that the partition's group decides on the key: its leader goes on, from the beginning. */
+    /** Restarts the command on the Raft leader, because a replica reported that the key is fenced or Raft-owned. */
     void serveByGroup(Ring ring) {
         owned = true;
         serve(ring);
     }
 
-    /** What the key is after its group took it over; the command itself goes on. */
+    /** Reads the key from the Raft leader without completing this command. */
     void askLeader(Consumer<Outcome> then) {
         Command.Get look = new Command.Get(command.key(), command.request());
         Execution asks = new Execution(coordinator, lane, look, level, partition, OperationTrace.NONE, then);
@@ -127,12 +127,12 @@ final class Execution implements Runnable {
         asks.run();
     }
 
-    /** From the beginning, by the protocol that serves the key under this ring. */
+    /** Starts or restarts the command with the protocol that applies under this ring. */
     void serve(Ring ring) {
         coordinator.protocol(this, ring).serve(this, ring);
     }
 
-    /** Once. */
+    /** Call exactly once. */
     void end(Outcome outcome) {
         lane.leave();
         Replication.Node node = coordinator.node;

@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command for a partition of which this node holds no copy: the first live replica coordinates it. One hop. A write that
- * may have arrived there is never sent to another replica: it would get a second dot. A read is.
+ * Forwards a command to the first live replica when this node does not hold the partition. There is at most one hop.
+ * Reads fail over to the next replica. A write that may have arrived does not, because it would get a second dot.
  */
 final class Forward {
     private final Execution execution;
@@ -23,7 +23,7 @@ final class Forward {
     private final Replication.Node node;
     private final List<Member> replicas;
     private int next;
-    /** What the last replica said that does not serve it; it has done nothing then. */
+    /** The last refusal. A replica that refuses has not applied the command. */
     private @Nullable PeerFailure refusal;
 
     Forward(Execution execution, Ring ring, Replication.Node node) {
@@ -54,7 +54,7 @@ final class Forward {
                 : new Outcome.NotApplied(
                         refusal == PeerFailure.OVERLOADED ? Reason.OVERLOADED : Reason.NOT_ENOUGH_REPLICAS,
                         true,
-                        all + "serves the operation now; the last one said " + refusal);
+                        all + "can serve the operation now; the last one refused with " + refusal);
     }
 
     private void ask(Member to) {
@@ -75,8 +75,8 @@ final class Forward {
     }
 
     /**
-     * A forwarded request at level strong is addressed to the leader, which would take the key over. A read goes as one at quorum instead, which
-     * is linearizable too and reaches the leader if the Raft group owns the key.
+     * A forwarded request at level strong is addressed to the leader, which would promote the key. A read is therefore
+     * forwarded at quorum, which is also linearizable and reaches the leader if the key is Raft-owned.
      */
     private Command command() {
         if (execution.command() instanceof Command.Get get && execution.level() == ConsistencyLevel.STRONG) {
@@ -106,14 +106,14 @@ final class Forward {
                 } else {
                     execution.end(new Outcome.Unknown(
                             Reason.PEER_LOST,
-                            "the link to node " + to.getName()
-                                    + ", which coordinates the key, broke; the write may have been applied"));
+                            "lost the connection to coordinator " + to.getName()
+                                    + "; the write may have been applied"));
                 }
             }
             case TIMEOUT ->
                 execution.end(new Outcome.Unknown(
                         Reason.TIMEOUT,
-                        "node " + to.getName() + ", which coordinates the key, did not answer in time"
+                        "coordinator " + to.getName() + " did not respond before the deadline"
                                 + (read ? "" : "; the write may have been applied")));
             case WRONG_EPOCH, NOT_A_REPLICA -> underNewerRing();
             default -> {
@@ -123,7 +123,7 @@ final class Forward {
         }
     }
 
-    /** The replicas have changed: perhaps this node is one of them now. */
+    /** The replicas have changed, and this node may now be one of them. */
     private void underNewerRing() {
         if (node.clock().nanos() < execution.deadlineNanos()) {
             execution
@@ -133,7 +133,7 @@ final class Forward {
                             () -> execution.serve(node.rings().current()));
         } else {
             execution.end(new Outcome.NotApplied(
-                    Reason.WRONG_EPOCH, true, "the replicas of the key changed until the deadline"));
+                    Reason.WRONG_EPOCH, true, "the replicas of the key kept changing until the deadline"));
         }
     }
 }

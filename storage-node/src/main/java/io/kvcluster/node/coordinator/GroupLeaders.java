@@ -7,42 +7,44 @@ import io.kvcluster.node.version.KeyRecord;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions' Raft groups, as coordinators use them. On the partition's loop, where answers come back. */
+/** The Raft groups as coordinators use them. Calls and callbacks run on the partition's loop. */
 public interface GroupLeaders {
-    /** Why no group can begin: members that do not know how, or that nobody has heard yet. Null when each can. */
+    /** Returns the reason why groups cannot start, such as an older or unreachable member, or null if they can. */
     @Nullable String missing();
 
-    /** The store that leads the partition's group; null while this node knows none. */
+    /** The store ID of the partition's leader; null if it is unknown. */
     @Nullable String leader(int partition);
 
-    /** The copy here shows the group's write of this version, or a later one. */
+    /** Whether a local read returns this version of a Raft-owned key or a later one. */
     boolean holds(int partition, Key key, long version);
 
     /**
-     * Runs when the copy here shows every write that the group's log here has now: an acknowledged one is in the logs of a majority before it is
-     * in their copies.
+     * Waits until the local index includes every entry now in the local Raft log. A write is acknowledged before it
+     * reaches the index.
      *
-     * @param then hears whether it does; false after a while without a leader
+     * @param then receives false on a timeout
      */
     void whenShown(int partition, Consumer<Boolean> then);
 
     /** Reports whether this node leads the group, confirmed after the call, and its index includes every committed entry. */
     void confirmLeadership(int partition, Consumer<Boolean> then);
 
-    /** What the key is when every write that has ended before is there. Only the leader answers. */
+    /** A linearizable read. Only the leader serves it. */
     void read(int partition, Key key, Answer answer);
 
-    /** Only the leader does it. */
+    /** Only the leader serves it. */
     void write(int partition, Write write, Answer answer);
 
-    /** @param value null deletes.  */
+    /** @param value null for a delete */
     record Write(
             Key key,
             byte @Nullable [] value,
             Expiry expiry,
             @Nullable Condition condition) {}
 
-    /** Receives one outcome, unless it is abandoned first. A write whose leader lost its place may wait long. */
+    /**
+     * Receives one outcome, unless it is abandoned first. After a leader change, the outcome of a write may take long.
+     */
     interface Answer {
         /** The deadline has passed. A write that has not been proposed yet never will be. */
         boolean isAbandoned();
@@ -50,45 +52,52 @@ public interface GroupLeaders {
         /** The write is about to enter the log; until then it cannot take effect. */
         void proposed();
 
-        /** @param record null when nothing was ever written. @param decidedMillis when it was decided what has expired */
+        /**
+         * @param record null if the key was never written
+         * @param decidedMillis the HLC time at which expiry was evaluated
+         */
         void read(@Nullable KeyRecord record, long decidedMillis);
 
-        /** Enough replicas hold it. */
+        /** The write is committed. */
         void written(KeyRecord record);
 
-        /** The condition does not hold. @param version the present one; 0 when the key has no value */
+        /**
+         * The condition failed.
+         *
+         * @param version the current version; 0 if the key has no value
+         */
         void mismatch(long version);
 
-        /** Nothing was changed, nor ever will be. */
+        /** The operation had no effect and never will. */
         void refused(Unserved why);
 
-        /** The leader is none any more, and does not hear what becomes of the write. */
+        /** This node left the group and cannot determine the outcome of the write. */
         void unknown();
     }
 
-    /** Why the leader did nothing. */
+    /** The reason for a refusal. */
     enum Unserved {
         /** Another replica leads the group, or none does. */
         NOT_THE_LEADER,
         /** The group has no leader, and too few voters are reachable to elect one. */
         NO_QUORUM,
-        /** The leader reaches too few replicas to commit, or to take the key over. */
+        /** The leader reaches too few replicas to commit or to promote the key. */
         TOO_FEW_REPLICAS,
-        /** Its index is being built, or its copy is in doubt. */
+        /** The leader's index is being rebuilt, or its replica is suspect. */
         CANNOT_SAY,
-        /** Too many writes wait for the other replicas. */
+        /** Too many writes are uncommitted, or Raft memory is exhausted. */
         OVERLOADED,
-        /** The leader's disk is full, or those of so many replicas that a value cannot be committed. */
+        /** The leader's disk is full, or too few replicas have space to commit a value. */
         DISK_FULL,
-        /** The key may have siblings, which a group does not keep. */
+        /** The key may have siblings, which Raft does not support. */
         NEEDS_LAST_WRITER_WINS
     }
 
-    /** Of a node without groups. */
+    /** For a node without Raft groups. */
     GroupLeaders NONE = new GroupLeaders() {
         @Override
         public String missing() {
-            return "this node has no groups";
+            return "this node has no Raft groups";
         }
 
         @Override

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * replicas report a key, the greatest dot decides whether it is live.
  */
 final class KeySearch implements KeyFinder {
-    /** Until nodes that had another ring are asked again. */
+    /** The delay before a retry when the nodes have different rings. */
     private static final long RING_POLL_NANOS = 20_000_000;
 
     private final String name;
@@ -66,7 +66,9 @@ final class KeySearch implements KeyFinder {
         if (ring == null) {
             done.accept(refused(Reason.NO_RING, "node " + name + " has no ring yet"));
         } else if (!loop.offer(() -> new Search(question, ring, done).start())) {
-            done.accept(refused(Reason.OVERLOADED, "node " + name + " has as many operations in flight as it takes"));
+            done.accept(refused(
+                    Reason.OVERLOADED,
+                    "node " + name + " is overloaded: too many operations in flight; retry with backoff"));
         }
     }
 
@@ -74,7 +76,7 @@ final class KeySearch implements KeyFinder {
         return new Answer.Refused(new Outcome.NotApplied(reason, true, message));
     }
 
-    /** One page. Touched on the loop alone. */
+    /** The search for one page. Confined to the loop. */
     private final class Search {
         private final Question question;
         private final Ring ring;
@@ -86,7 +88,7 @@ final class KeySearch implements KeyFinder {
         private int waiting;
         private @Nullable Key frontier;
         private boolean ended;
-        /** Some node had another ring: in a moment they may agree. */
+        /** Some node has another ring, so a retry may succeed. */
         private boolean ringsDiffer;
 
         Search(Question question, Ring ring, Consumer<Answer> done) {
@@ -137,7 +139,7 @@ final class KeySearch implements KeyFinder {
             });
         }
 
-        /** An answer without partitions is none. */
+        /** A response without partitions counts as a failure. */
         private void answered(Member member, KeysAnswer answer) {
             if (ended) {
                 return;
@@ -159,7 +161,7 @@ final class KeySearch implements KeyFinder {
                 done.accept(refused(
                         Reason.NOT_ENOUGH_REPLICAS,
                         "too few replicas of " + uncovered + " partitions could list their keys"
-                                + (silent.isEmpty() ? "" : "; no answer from " + String.join(", ", silent))));
+                                + (silent.isEmpty() ? "" : "; no response from " + String.join(", ", silent))));
             }
         }
 
@@ -186,7 +188,7 @@ final class KeySearch implements KeyFinder {
 
         private FoundKey better(FoundKey one, FoundKey other) {
             FoundKey greater = compare(one.getGreatest(), other.getGreatest()) >= 0 ? one : other;
-            // Where siblings may be, a delete that one replica has not seen yet may stand beside the value of another.
+            // With siblings, a delete on one replica may be concurrent with a value on another.
             boolean both = !policies.get().equals(ConflictPolicy.LAST_WRITER_WINS)
                     || one.getGreatest().equals(other.getGreatest());
             return both && (one.getLive() || other.getLive())
@@ -199,7 +201,7 @@ final class KeySearch implements KeyFinder {
             return byStamp != 0 ? byStamp : Long.compareUnsigned(one.getStore(), other.getStore());
         }
 
-        /** All that is known up to where the shortest answer ends. */
+        /** Merges the responses up to the end of the shortest one. */
         private Answer page() {
             List<Key> keys = new ArrayList<>();
             long bytes = 0;

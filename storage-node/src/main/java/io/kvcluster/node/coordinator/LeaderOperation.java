@@ -19,8 +19,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on its way to the leader of the partition's group, which is here or on another node. While no leader is known it is tried
- * again until its deadline, so that a fail-over costs time and no errors. A write that may have arrived is never sent again.
+ * Routes one operation to the partition's Raft leader, on this node or another. While no leader is known it retries
+ * until the deadline, so a failover adds latency but no errors. A write that may have arrived is never resent.
  */
 final class LeaderOperation implements GroupLeaders.Answer {
     /** Refusals that come from the leader. Any other one means that the node cannot lead now. */
@@ -33,14 +33,14 @@ final class LeaderOperation implements GroupLeaders.Answer {
     private final boolean leaderOnly;
     private final Loop.Timer deadline;
     private int tries;
-    /** A leader has taken the write, and it is not known what became of it. */
+    /** A leader may have accepted the write, and its outcome is not known yet. */
     private boolean taken;
 
     private boolean over;
-    /** The latest refusal that says more than that no leader was found. */
+    /** The latest refusal that is more specific than a missing leader. */
     private Outcome.@Nullable NotApplied refusal;
 
-    /** @param leaderOnly the client has to ask the leader itself */
+    /** @param leaderOnly refuse with the leader's address instead of forwarding */
     LeaderOperation(Execution execution, Replication.Node node, GroupLeaders groups, boolean leaderOnly) {
         this.execution = execution;
         this.node = node;
@@ -74,7 +74,7 @@ final class LeaderOperation implements GroupLeaders.Answer {
         }
     }
 
-    /** While no leader is known, to ask here is what makes one stand. */
+    /** While no leader is known, the local attempt triggers an election. */
     private void serveHereOrName(Ring ring, @Nullable String leader) {
         int partition = execution.partition();
         Member named = ring.holders(partition).stream()
@@ -92,7 +92,7 @@ final class LeaderOperation implements GroupLeaders.Answer {
                 node.name(), new Outcome.Leader(named.getName(), reached.isEmpty() ? named.getAddress() : reached)));
     }
 
-    /** The leader; while none is known, one after the other: where somebody asks for a leader, one is elected. */
+    /** The leader, or each replica in turn if none is known. A request to a replica triggers an election. */
     private Member target(Ring ring, @Nullable String leader) {
         List<Member> members = ring.holders(execution.partition());
         for (Member member : members) {
@@ -109,7 +109,7 @@ final class LeaderOperation implements GroupLeaders.Answer {
         return members.get(tries % members.size());
     }
 
-    // --- here
+    // --- local leader
 
     private void serveHere() {
         execution.trace().asked(node.name(), OperationTrace.Step.LEAD);
@@ -212,10 +212,11 @@ final class LeaderOperation implements GroupLeaders.Answer {
         if (execution.command() instanceof Command.Get) {
             refused(GroupLeaders.Unserved.NOT_THE_LEADER);
         } else {
-            finish(new Outcome.Unknown(
-                    Reason.PEER_LOST,
-                    "node " + node.name()
-                            + ", which led the key's partition, left it meanwhile; the write may have been applied"));
+            finish(
+                    new Outcome.Unknown(
+                            Reason.PEER_LOST,
+                            "node " + node.name()
+                                    + " lost the leadership of the key's partition during the write; the write may have been applied"));
         }
     }
 
@@ -228,7 +229,7 @@ final class LeaderOperation implements GroupLeaders.Answer {
         });
     }
 
-    // --- elsewhere
+    // --- remote leader
 
     private void forward(Ring ring, Member to) {
         execution.trace().asked(to.getName(), OperationTrace.Step.FORWARD);
@@ -270,21 +271,20 @@ final class LeaderOperation implements GroupLeaders.Answer {
         } else if (why == PeerFailure.LOST) {
             finish(new Outcome.Unknown(
                     Reason.PEER_LOST,
-                    "the link to node " + to.getName()
-                            + ", which led the key's partition, broke; the write may have been applied"));
+                    "lost the connection to Raft leader " + to.getName() + "; the write may have been applied"));
         } else {
             expire();
         }
     }
 
-    // --- the end
+    // --- completion
 
     private void expire() {
         boolean write = !(execution.command() instanceof Command.Get);
         if (taken && write) {
             finish(new Outcome.Unknown(
                     Reason.TIMEOUT,
-                    "the leader of the key's partition did not answer in time; the write may have been applied"));
+                    "the Raft leader did not respond before the deadline; the write may have been applied"));
         } else {
             finish(refusal == null ? notApplied(GroupLeaders.Unserved.NOT_THE_LEADER) : refusal);
         }
@@ -308,10 +308,13 @@ final class LeaderOperation implements GroupLeaders.Answer {
                 new Outcome.NotApplied(
                         Reason.CANNOT_SAY,
                         true,
-                        "node " + node.name() + " leads the key's partition, and cannot say yet what it holds");
+                        "node " + node.name()
+                                + " leads the key's partition, but its replica is still being repaired or reindexed");
             case OVERLOADED ->
                 new Outcome.NotApplied(
-                        Reason.OVERLOADED, true, "too many writes of the key's partition wait for its other replicas");
+                        Reason.OVERLOADED,
+                        true,
+                        "the key's partition is overloaded: too many writes are waiting for replication; retry with backoff");
             case DISK_FULL ->
                 new Outcome.NotApplied(
                         Reason.DISK_FULL,
@@ -322,7 +325,7 @@ final class LeaderOperation implements GroupLeaders.Answer {
                 new Outcome.NotApplied(
                         Reason.NEEDS_LAST_WRITER_WINS,
                         false,
-                        "the cluster keeps siblings (conflictResolution), and level strong takes no key over that may have some");
+                        "level strong requires spec.conflictResolution LastWriterWins, but this cluster keeps siblings");
         };
     }
 
@@ -334,7 +337,9 @@ final class LeaderOperation implements GroupLeaders.Answer {
         }
     }
 
-    /** After a write at level local, a read at that level shows it: the copy here may be a message behind the leader. */
+    /**
+     * A read at level local must see an earlier write at that level, so wait until the local replica has applied it.
+     */
     private void end(Outcome outcome) {
         boolean late = execution.level() == ConsistencyLevel.LOCAL
                 && outcome instanceof Outcome.Applied applied

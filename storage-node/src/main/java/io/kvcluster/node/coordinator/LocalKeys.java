@@ -26,11 +26,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first keys with a prefix over all partitions of which this node has a copy. Each loop looks through its partitions, one a
- * turn, and keeps no more than a page.
+ * Lists the first keys with a prefix across all local replicas. Each loop scans one partition per task and keeps at
+ * most one page.
  */
 final class LocalKeys {
-    /** Rows that are read at once: most partitions have few that belong to the page. */
+    /** Rows per index scan. Most partitions contribute few keys to a page. */
     private static final int ROWS = 128;
 
     private final List<PartitionReplica> replicas;
@@ -62,9 +62,9 @@ final class LocalKeys {
     }
 
     /**
-     * Any thread; {@code done} is called on a loop, or at once when this node cannot say.
+     * Thread-safe. {@code done} runs on a loop, or immediately if this node's ring is too old.
      *
-     * @param epoch of the ring whose replicas are asked: partitions that changed since are not covered by the answer
+     * @param epoch the requester's ring epoch; partitions that changed since are omitted
      */
     void find(KeysQuestion question, long epoch, Consumer<KeysAnswer> done) {
         if (epoch() < epoch) {
@@ -119,7 +119,7 @@ final class LocalKeys {
                 .build();
     }
 
-    /** The greatest key before all that begin with the prefix; empty when they are the first of all. */
+    /** The highest key below all keys with the prefix; empty if there is none. */
     static Optional<Key> before(ByteString prefix) {
         byte[] bytes = prefix.toByteArray();
         if (bytes.length == 0) {
@@ -134,7 +134,7 @@ final class LocalKeys {
         return Optional.of(Key.of(before));
     }
 
-    /** One loop's partitions. Touched on that loop alone until it has ended. */
+    /** The scan of one loop's partitions. Confined to that loop until it ends. */
     private final class Part {
         private final Loop loop;
         private final byte[] prefix;
@@ -174,12 +174,12 @@ final class LocalKeys {
                         next(ended);
                     }));
             if (!taken) {
-                // Done, or a full mailbox: what was not looked through is not covered.
+                // Finished, or the mailbox is full. Unscanned partitions are not reported as covered.
                 ended.run();
             }
         }
 
-        /** Whether it could say. */
+        /** Returns false if the replica refused the scan. */
         private boolean look(PartitionReplica replica) {
             Optional<Key> after = from;
             while (true) {
@@ -198,7 +198,7 @@ final class LocalKeys {
             }
         }
 
-        /** False when neither this key nor a greater one belongs to the page. */
+        /** Returns false if neither this key nor any later one belongs to the page. */
         private boolean keep(FoundKeys.Found key) {
             byte[] bytes = key.key().bytes();
             if (bytes.length < prefix.length || !Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length)) {

@@ -2,17 +2,17 @@ package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Key;
 
-/** Hears of replicas that did not get a write while its operation lasted. On the partition's loop; must be cheap. */
+/** Notified of replicas that missed a write. Called on the partition's loop; must be fast. */
 public interface MissedWrites {
     /**
-     * The write met its quorum, and this store is not known to have it: it never answered, refused, or was not reached.
+     * The write reached its quorum, but this store did not acknowledge it.
      *
-     * @param record the whole encoded record
-     * @param hlc the stamp of the write
+     * @param record the complete encoded record
+     * @param hlc the write's timestamp
      */
     void missed(int partition, Key key, byte[] record, long hlc, String storeId);
 
-    /** A write that did not meet its quorum, or is missing here, may be held by some replicas and not by this store. */
+    /** This store may differ from the local replica, because a write missed its quorum or failed locally. */
     void differs(int partition, String storeId);
 
     MissedWrites NONE = new MissedWrites() {

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The greatest stamp that the node has given or seen: what frames carry and move. Each core loop stamps with a clock of its
- * own and follows this one. Any thread.
+ * The node-wide HLC, which peer frames carry and advance. Each core loop issues timestamps from its own clock and
+ * follows this one. Thread-safe.
  */
 public final class NodeHlc implements HlcObserver, NodeTime {
     private final LongSupplier wallMillis;
@@ -20,8 +20,8 @@ public final class NodeHlc implements HlcObserver, NodeTime {
     private final long floor;
 
     /**
-     * @param wallMillis the members' time
-     * @param floor no stamp at or below it may be given: the store's reservation of earlier lives
+     * @param wallMillis the cluster time agreed among the members
+     * @param floor all timestamps exceed it; the store's last reservation before the restart
      */
     public NodeHlc(LongSupplier wallMillis, long floor) {
         this.wallMillis = wallMillis;
@@ -62,7 +62,7 @@ public final class NodeHlc implements HlcObserver, NodeTime {
         return Math.max(greatest.get(), wall());
     }
 
-    /** The time of a decision. Every frame that leaves afterwards carries at least this. */
+    /** The current time for a decision, such as an expiry. Every later frame carries at least this timestamp. */
     public long moment() {
         long now = current();
         raise(greatest, now);
@@ -78,7 +78,10 @@ public final class NodeHlc implements HlcObserver, NodeTime {
         return true;
     }
 
-    /** Not "near the own HLC": that moves with each stamp it takes, and so would follow a fast clock wherever that goes. */
+    /**
+     * Compares with the wall clock. The HLC advances with every accepted timestamp, so a limit relative to it would
+     * follow a fast clock without bound.
+     */
     @Override
     public boolean accepts(long hlc) {
         return hlc >= 0 && (hlc <= greatest.get() || isNear(hlc, Math.max(wall(), agreed.get())));

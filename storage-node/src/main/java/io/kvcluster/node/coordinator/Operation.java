@@ -13,8 +13,8 @@ import io.kvcluster.proto.peer.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command served over several replicas under one ring, as reads and writes have it in common: it has a deadline, ends once, and when a
- * newer ring changes the partition meanwhile, another operation goes on with the command. On the partition's loop.
+ * The common part of quorum reads and writes under one ring. An operation has a deadline and completes once. If a newer
+ * ring changes the partition, a new operation continues the command. Confined to the partition's loop.
  */
 abstract class Operation {
     final Execution execution;
@@ -25,9 +25,9 @@ abstract class Operation {
     private final Loop.Timer deadline;
 
     private boolean over;
-    /** Null while it is not over, and when another operation went on with the command. */
+    /** Null while running, and if another operation continues the command. */
     private @Nullable Outcome outcome;
-    /** A replica has a newer ring: then too few answers are no reason to give up before the deadline. */
+    /** A replica has a newer ring, so missing responses do not fail the operation before its deadline. */
     private boolean awaitsRing;
 
     Operation(Execution execution, Replication replication) {
@@ -40,7 +40,7 @@ abstract class Operation {
         this.deadline = replication.loop().after(Math.max(0, left), this::deadlineCame);
     }
 
-    // --- its end
+    // --- completion
 
     final boolean isOver() {
         return over;
@@ -50,7 +50,7 @@ abstract class Operation {
         return outcome;
     }
 
-    /** Does nothing when it is over. */
+    /** Does nothing if the operation is already complete. */
     void finish(Outcome with) {
         if (over) {
             return;
@@ -69,7 +69,7 @@ abstract class Operation {
         stop();
     }
 
-    /** It is over: no replica is asked any more. */
+    /** Stops sending requests to replicas. */
     abstract void stop();
 
     private void deadlineCame() {
@@ -78,14 +78,14 @@ abstract class Operation {
         }
     }
 
-    /** The deadline has come: it ends now, with what is known. */
+    /** Completes the operation at its deadline. */
     abstract void expire();
 
     final void quorumFailed() {
         replication.node().events().quorumFailed(execution.kind());
     }
 
-    /** A replica leaves the key to its partition's group. Only while nothing that was sent may still take effect. */
+    /** Restarts the command on the Raft leader. Allowed only if nothing that was sent can still take effect. */
     final void leaveToGroup() {
         if (!over) {
             leave();
@@ -103,9 +103,12 @@ abstract class Operation {
         }
     }
 
-    // --- a newer ring
+    // --- ring changes
 
-    /** True when it is over, perhaps because this call found a newer ring under which another operation went on. */
+    /**
+     * Restarts the command if a newer ring has changed the partition. Returns true if this operation is complete or was
+     * replaced.
+     */
     final boolean renewed() {
         if (over) {
             return true;
@@ -119,12 +122,12 @@ abstract class Operation {
         return true;
     }
 
-    /** False while it is not known what a second operation would have to know of this one. */
+    /** False while the operation is in a state that a successor could not resume. */
     boolean isRenewable() {
         return true;
     }
 
-    /** Goes on with the command, after this operation asked no replica to change anything. */
+    /** Restarts the command. This operation must not have sent any write. */
     void renew(Replication newer) {
         if (newer.coordinates()) {
             execution.serve(newer.ring());
@@ -137,7 +140,7 @@ abstract class Operation {
         return why == Refusal.WRONG_EPOCH || why == Refusal.NOT_A_REPLICA;
     }
 
-    /** A replica refused because it has a newer ring: that ring comes here too. */
+    /** Polls for the newer ring with which a replica refused a request. */
     final void awaitRing() {
         if (!awaitsRing) {
             awaitsRing = true;
@@ -155,13 +158,13 @@ abstract class Operation {
         return awaitsRing;
     }
 
-    // --- for the steps of both
+    // --- helpers for subclasses
 
     final void after(long nanos, Runnable task) {
         replication.loop().after(nanos, task);
     }
 
-    /** Asks another node's replica; the answer comes by the deadline. */
+    /** Sends a request to a remote replica. The listener is called by the deadline. */
     final void askPeer(int replica, PeerMessage.Builder message, AnswerListener listener) {
         replication
                 .node()

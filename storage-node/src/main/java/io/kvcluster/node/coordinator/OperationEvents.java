@@ -5,7 +5,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.resolver.ResolverEvents;
 
-/** Hears of operations, for metrics and traces. Called on core loops; must be cheap. */
+/** Operation events for metrics and traces. Called on core loops; must be fast. */
 public interface OperationEvents extends ResolverEvents {
     enum Kind {
         GET,
@@ -15,31 +15,35 @@ public interface OperationEvents extends ResolverEvents {
 
     void finished(ConsistencyLevel level, Kind kind, Outcome outcome, long nanos);
 
-    /** Too few replicas for the level. */
+    /** Too few replicas responded for the consistency level. */
     void quorumFailed(Kind kind);
 
-    /** A read made a replica hold what it lacked. */
+    /** A read repaired stale replicas. */
     void readRepaired(int replicas);
 
-    /** A client's or a peer's work was refused because a queue was full. */
+    /** A client or peer request was refused because a queue was full. */
     void overloaded();
 
-    /** Whether operations are traced. Asked once for each; while false, nothing below is called. */
+    /** Checked once per operation. If false, the tracing methods are not called. */
     default boolean tracing() {
         return false;
     }
 
-    /** An operation begins, as a part of what the calling thread is in. */
+    /** Starts an operation's trace as a child of the calling thread's span. */
     default OperationTrace begin(Kind kind, int partition, String requestId) {
         return OperationTrace.NONE;
     }
 
-    /** Runs the work as a part of a peer's operation. @param context of the peer's {@link OperationTrace} */
+    /**
+     * Runs the work within a peer's trace.
+     *
+     * @param context from the peer's {@link OperationTrace}
+     */
     default void within(ByteString context, Runnable work) {
         work.run();
     }
 
-    /** A replica's part of a peer's operation begins; it ends when the result runs. */
+    /** Starts the span of a replica request within a peer's trace. The returned task ends it. */
     default Runnable served(ByteString context, OperationTrace.Step step) {
         return () -> {};
     }

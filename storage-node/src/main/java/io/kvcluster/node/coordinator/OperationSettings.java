@@ -3,10 +3,10 @@ package io.kvcluster.node.coordinator;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Times of an operation, nanoseconds.
+ * Delays within an operation.
  *
- * @param hedgeAfter a replica that has not answered by then gets company
- * @param retryAfter a replica that refused or was not reached is tried again after this, while the operation lasts
+ * @param hedgeAfter after this delay without a response, the request is also sent to other replicas
+ * @param retryAfter the delay before a replica that refused or was unreachable is tried again
  */
 public record OperationSettings(long hedgeAfter, long retryAfter) {
     public static final OperationSettings DEFAULT =

@@ -6,8 +6,8 @@ import io.kvcluster.node.command.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of one operation, when it is traced. Begun on the caller's thread, all else on the operation's loop.
- * Operations that are not traced have {@link #NONE}: one object for all, whose methods do nothing.
+ * Records the steps of one operation. It is created on the caller's thread and then used on the operation's loop.
+ * Untraced operations share the no-op {@link #NONE}.
  */
 public interface OperationTrace {
     OperationTrace NONE = new OperationTrace() {};
@@ -19,30 +19,33 @@ public interface OperationTrace {
         WRITE,
         WRITE_BACK,
         FORWARD,
-        /** The node leads the partition's Raft group, and decides. */
+        /** This node serves the operation as the Raft leader. */
         LEAD
     }
 
-    /** Travels with messages to peers, so that their part joins this trace; empty when it is not recorded. */
+    /** The trace context to send to peers; empty if the trace is not sampled. */
     default ByteString context() {
         return ByteString.EMPTY;
     }
 
-    /** @param replica the name of its node */
+    /** @param replica the node's name */
     default void asked(String replica, Step step) {}
 
-    /** It answered or acknowledged. */
     default void answered(String replica) {}
 
-    /** Replicas were slow: the others are asked too. */
+    /** A replica was slow, so the request was also sent to the others. */
     default void hedged() {}
 
-    /** It was given what it lacked. */
+    /** The replica was stale and received the merged record. */
     default void repaired(String replica) {}
 
-    /** Replicas held different versions of the key. @param siblings values that are left */
+    /**
+     * Replicas returned different versions.
+     *
+     * @param siblings the number of siblings after the merge
+     */
     default void merged(int siblings) {}
 
-    /** @param level null when it ended before its level was known */
+    /** @param level null if the operation ended before its level was resolved */
     default void finished(@Nullable ConsistencyLevel level, Outcome outcome) {}
 }

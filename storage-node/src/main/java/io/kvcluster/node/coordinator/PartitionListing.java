@@ -66,9 +66,9 @@ final class PartitionListing {
                 refused(
                         Reason.NOT_A_REPLICA,
                         false,
-                        "node " + node.name() + " has no copy of partition " + partition
-                                + ": /ring names those that have");
-            case WRONG_EPOCH -> refused(Reason.WRONG_EPOCH, true, "the ring changed meanwhile");
+                        "node " + node.name() + " is not a replica of partition " + partition
+                                + "; GET /ring lists the replicas");
+            case WRONG_EPOCH -> refused(Reason.WRONG_EPOCH, true, "the ring changed during the request");
             default ->
                 refused(
                         Reason.CANNOT_SAY,

@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serves what other coordinators ask of this node's replicas, and the operations that they hand over. */
+/** Serves other coordinators' requests to this node's replicas, and forwarded operations. */
 final class PeerRequests {
     private final List<PartitionReplica> replicas;
     private final Supplier<@Nullable Ring> rings;
@@ -64,7 +64,7 @@ final class PeerRequests {
         table.onNode(BodyCase.FORWARD_REQUEST, this::forwarded);
     }
 
-    /** The way of a client's operation. */
+    /** A forwarded command takes the same path as a client's. */
     private void forwarded(PeerRequest request) {
         Consumer<Outcome> done = outcome -> answer(request, Forwards.encode(outcome));
         try {
@@ -155,7 +155,7 @@ final class PeerRequests {
         }
     }
 
-    /** Bytes up to which a record itself is wanted. */
+    /** The largest record to return in full instead of as a digest. */
     private static int fullLimit(ReadRequest read) {
         if (!read.getDigestOnly()) {
             return Integer.MAX_VALUE;
@@ -196,7 +196,7 @@ final class PeerRequests {
         }
     }
 
-    /** A store that the ring goes on without may still give back what it holds. */
+    /** A replaced member can still send its records, but stricter merge rules apply. */
     private boolean isMember(String storeId) {
         Ring ring = rings.get();
         return ring != null && ring.member(storeId).isPresent();

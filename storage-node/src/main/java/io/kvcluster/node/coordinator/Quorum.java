@@ -3,13 +3,13 @@ package io.kvcluster.node.coordinator;
 import io.kvcluster.node.command.ConsistencyLevel;
 
 /**
- * How many of a partition's replicas an operation needs.
+ * The numbers of replicas that an operation needs.
  *
- * @param replicas N
- * @param reads R, answers before a read is evaluated
- * @param writes W, durable acknowledgements before a write is
- * @param question ask a majority for the greatest dot before a write is stamped
- * @param writeBack let {@link #keepers} replicas hold the answer before a read gives it
+ * @param replicas N, the replication factor
+ * @param reads R, the responses that a read needs
+ * @param writes W, the durable acknowledgements that a write needs
+ * @param question whether a write first queries a majority for the highest version
+ * @param writeBack whether a read first makes its result durable on {@link #keepers} replicas
  */
 record Quorum(int replicas, int reads, int writes, boolean question, boolean writeBack) {
     /** The quorums of a level: {@link Quorum#of}, but in tests that take a rule away to see that it is needed. */
@@ -49,7 +49,10 @@ record Quorum(int replicas, int reads, int writes, boolean question, boolean wri
         }
     }
 
-    /** @param ringReads,ringWrites the ring's quorums for this partition, those of level eventual */
+    /**
+     * @param ringReads the partition's read quorum for level eventual
+     * @param ringWrites the partition's write quorum for level eventual
+     */
     static Quorum of(ConsistencyLevel level, int replicas, int ringReads, int ringWrites) {
         int majority = replicas / 2 + 1;
         return switch (level) {
@@ -60,27 +63,27 @@ record Quorum(int replicas, int reads, int writes, boolean question, boolean wri
         };
     }
 
-    /** Each read meets each write that was acknowledged before. */
+    /** Whether every read quorum intersects every write quorum. */
     boolean overlaps() {
         return reads + writes > replicas;
     }
 
-    /** Replicas that must answer the version question: any of them meets every write at quorum or all. */
+    /** The responses that a version query needs: a majority, which intersects every write at quorum or all. */
     int questioned() {
         return replicas / 2 + 1;
     }
 
     /**
-     * Replicas that must durably hold the answer of a read, so that every later read at a register level meets one: N−M+1 with M
-     * a majority, also for a read at all. That one has asked everybody, but the next, at quorum, asks only a majority.
+     * The replicas that must durably hold a read's result so that every later majority sees it: N − M + 1, where M is a
+     * majority. This also applies at level all, because the next read may be at quorum.
      */
     int holders() {
         return replicas - questioned() + 1;
     }
 
     /**
-     * As {@link #holders}, of the replicas that are asked, and two where there are two: so that an answer outlives one lost disk, also
-     * when its write was never acknowledged. Of two replicas the next read asks both, and one holder would do for it.
+     * Like {@link #holders}, but at least two if there are two replicas, so that a returned value survives the loss of
+     * one disk even if its write was never acknowledged.
      */
     int keepers() {
         return Math.max(holders(), Math.min(replicas, 2));

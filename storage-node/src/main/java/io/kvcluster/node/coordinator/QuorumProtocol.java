@@ -15,15 +15,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every replica may coordinate, and quorums of them make the levels from local to all (ADR 3). A node without a replica forwards the
- * command to one that has it.
+ * Leaderless replication for the levels from local to all (ADR 3). Any replica can coordinate; other nodes forward the
+ * command to a replica.
  */
 final class QuorumProtocol implements Protocol {
     private final Replication.Node node;
     private final Supplier<ConflictPolicy> policies;
     private final List<PartitionReplica> replicas;
 
-    /** @param replicas by partition */
+    /** @param replicas indexed by partition */
     QuorumProtocol(Replication.Node node, Supplier<ConflictPolicy> policies, List<PartitionReplica> replicas) {
         this.node = node;
         this.policies = policies;
@@ -51,11 +51,13 @@ final class QuorumProtocol implements Protocol {
             execution.end(new Outcome.NotApplied(
                     Reason.NOT_A_REPLICA,
                     false,
-                    "level local is served by the replicas of the key alone, and node " + node.name()
-                            + " is none: /mapping names them"));
+                    "level local requires a replica of the key, but node " + node.name()
+                            + " is not one; GET /mapping lists the replicas"));
         } else if (execution.command().request().forwarded()) {
             execution.end(new Outcome.NotApplied(
-                    Reason.WRONG_EPOCH, true, "node " + node.name() + " is not, or not yet, a replica of the key"));
+                    Reason.WRONG_EPOCH,
+                    true,
+                    "node " + node.name() + " is not a replica of the key in its current ring"));
         } else {
             new Forward(execution, ring, node).start();
         }

@@ -23,18 +23,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read: ask R replicas, merge what differs, and at the register levels let {@link Quorum#keepers} replicas durably hold the
- * answer before it is given, so that no later read is older. A replica that cannot say counts towards nothing.
+ * One leaderless read. It queries R replicas and merges their records. At quorum and above, it makes the result durable
+ * on {@link Quorum#keepers} replicas before returning, so that no later read is older. A replica that refuses does not
+ * count.
  */
 final class QuorumRead extends Operation implements ReplicaRound.Question {
     /**
-     * The answer of one replica.
+     * One replica's response.
      *
-     * @param generation who decides on the key there, as in {@link KeyRecord}
-     * @param record null when it holds nothing, or only the digest came
+     * @param generation the key's ownership on that replica
+     * @param record null if the key is absent or only the digest was returned
      */
     record Copy(long digest, int generation, @Nullable KeyRecord record) {
-        /** A fence is the replica's own: what it holds is what quorums wrote. */
+        /** Removes the fence, which is local to the replica. */
         static Copy of(long digest, int generation, @Nullable KeyRecord record) {
             return new Copy(
                     digest,
@@ -51,16 +52,16 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
     private final ReplicaRound round;
     private final @Nullable Copy[] copies;
 
-    /** Every replica that answers has an HLC past this. */
+    /** The HLC time of the request. Every responding replica's HLC is past it. */
     private final long askedMillis;
 
-    /** Null until a replica answers with a digest alone. */
+    /** Null until a replica responds with only a digest. */
     private @Nullable ValueFetch values;
 
-    /** Set once R replicas have answered and their answers are merged. */
+    /** Set once R responses are merged. */
     private @Nullable WriteBack answer;
 
-    /** The record that is to be answered, once it is durable enough; a resolver may make one value of it. */
+    /** The record to return once the write-back is complete. A resolver may still merge its siblings. */
     private @Nullable KeyRecord shown;
 
     QuorumRead(Execution execution, Replication replication, Supplier<ConflictPolicy> policies) {
@@ -83,17 +84,17 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
 
     private void notEnough() {
         refuseUnlessOwned(
-                replication.notEnough(quorums.asked().reads(), "answer a read at level " + Levels.name(level)));
+                replication.notEnough(quorums.asked().reads(), "respond to a read at level " + Levels.name(level)));
     }
 
-    // --- 1. ask ----------------------------------------------------------------------------------------------------
+    // --- 1. query the replicas
 
     @Override
     public void ask(int replica) {
         ask(replica, false);
     }
 
-    /** @param whole the record whatever its size; else large ones come as digests */
+    /** @param whole request the full record; otherwise large records are returned as digests */
     private void ask(int replica, boolean whole) {
         replication.trace().asked(replication.name(replica), OperationTrace.Step.READ);
         if (replica == replication.self()) {
@@ -148,7 +149,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
         });
     }
 
-    /** The digest of a record that is here already, usually this node's own; 0 when there is none. */
+    /** The digest of a record that has already arrived, usually the local one; 0 for none. */
     private long known() {
         for (Copy copy : copies) {
             if (copy != null && copy.record() != null) {
@@ -158,7 +159,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
         return 0;
     }
 
-    /** Null when it cannot be read. */
+    /** Returns null if the record is malformed. */
     private @Nullable Copy decoded(int replica, ReadAnswer read) {
         ByteString bytes = read.getRecord();
         try {
@@ -174,7 +175,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
             return;
         }
         if (KeyRecord.isOfGroup(copy.generation()) && replication.node().rule().leavesToGroup(quorums.asked())) {
-            leaveToGroup(); // a majority has what the group decided in its logs, and not yet where reads look
+            leaveToGroup(); // a committed write may be only in the Raft logs, which this read does not see
             return;
         }
         copies[replica] = copy;
@@ -201,10 +202,12 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
             }
         }
         if (level == ConsistencyLevel.LOCAL) {
-            finish(new Outcome.NotApplied(
-                    Reason.CANNOT_SAY,
-                    true,
-                    "node " + replication.node().name() + " cannot say what it holds for this key"));
+            finish(
+                    new Outcome.NotApplied(
+                            Reason.CANNOT_SAY,
+                            true,
+                            "node " + replication.node().name()
+                                    + " cannot read this key now: its replica is overloaded, or is being repaired or reindexed"));
             return;
         }
         if (isMerged()) {
@@ -220,31 +223,31 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
         }
     }
 
-    // --- for the fetch of values that came as digests
+    // --- fetching values after a digest
 
     void fetch(int replica) {
         ask(replica, true);
     }
 
-    /** The values of one replica take long. */
+    /** A value fetch is slow, so query another replica. */
     void fetchIsSlow() {
         round.oneMore();
         evaluate();
     }
 
-    /** Its digest is of no use without the values. */
+    /** Discards a digest whose values could not be fetched. */
     private void withdraw(int replica) {
         copies[replica] = null;
         if (values != null) {
             values.ended(replica);
         }
         round.withdrawn(replica);
-        evaluate(); // another may have the same values
+        evaluate(); // another replica may have the same values
     }
 
-    // --- 2. merge --------------------------------------------------------------------------------------------------
+    // --- 2. merge
 
-    /** Its answer is known, if not given. */
+    /** Whether the result is determined, although it may not have been returned yet. */
     boolean isMerged() {
         return answer != null;
     }
@@ -257,7 +260,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
         KeyRecord merged = merged(policies.get());
         round.stop();
         long decidedMillis = Hlc.millis(replication.node().hlc().moment());
-        // what expired after the question was sent, an HLC there may not have passed: the write-back moves it
+        // A replica's HLC may not have passed an expiry that came after the request. The write-back advances it.
         boolean expiredMeanwhile = merged != null && merged.meta().expiredBy(decidedMillis) > askedMillis;
         WriteBack found = new WriteBack(this, merged, decidedMillis);
         answer = found;
@@ -298,17 +301,17 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
         return present;
     }
 
-    /** Null when the replica gave no answer. */
+    /** Null if the replica has not responded. */
     @Nullable Copy copy(int replica) {
         return copies[replica];
     }
 
-    // --- 3. answer -------------------------------------------------------------------------------------------------
+    // --- 3. respond
 
-    /** Enough replicas hold it. */
+    /** Called when enough replicas hold the result. */
     void answered(WriteBack found) {
         if (renewed()) {
-            return; // the answer is not one that the newer ring's replicas are known to hold
+            return; // the replicas of the newer ring are not known to hold the result
         }
         KeyRecord record = found.record();
         if (record == null) {
@@ -338,16 +341,16 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
     @Override
     void expire() {
         if (answer != null && shown != null) {
-            give(answer, shown); // a resolver is still at work, and is not waited for
+            give(answer, shown); // do not wait for a resolver that is still running
             return;
         }
         quorumFailed();
         finish(new Outcome.Unknown(
                 Reason.TIMEOUT,
                 answer == null
-                        ? round.count() + " of the " + quorums.asked().reads() + " answers that " + Levels.name(level)
-                                + " needs came in time"
-                        : "the answer could not be made durable on "
-                                + quorums.asked().keepers() + " replicas in time"));
+                        ? round.count() + " of the " + quorums.asked().reads() + " responses required for level "
+                                + Levels.name(level) + " arrived before the deadline"
+                        : "the result could not be written back to "
+                                + quorums.asked().keepers() + " replicas before the deadline"));
     }
 }

@@ -21,32 +21,35 @@ import io.kvcluster.proto.peer.WriteRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write: question, stamp, send, acknowledge. It has at most one dot, whatever is retried. Until the stamp its end is
- * NotApplied; afterwards, without W acknowledgements by the deadline, Unknown. When a newer ring changes the partition it goes on
- * under that one: before the stamp from the beginning, afterwards with the same record, and acknowledgements count from zero.
+ * One leaderless write: query versions, assign a timestamp, replicate, acknowledge. The write gets at most one dot,
+ * regardless of retries. A failure before the timestamp is assigned is NotApplied; afterwards, a deadline without W
+ * acknowledgements is Unknown.
+ *
+ * <p>If a newer ring changes the partition, the write continues under that ring: from the start if it has no timestamp
+ * yet, otherwise with the same record and a new count of acknowledgements.
  */
 final class QuorumWrite extends Operation implements StampListener {
     private final ClientWrite write;
-    /** Null at the levels that ask no version question. */
+    /** Null at levels without a version query. */
     private @Nullable VersionQuery versions;
 
     private boolean stamping;
     private @Nullable KeyRecord stamped;
     private ByteString encoded = ByteString.EMPTY;
 
-    /** Replicas that hold the record durably: one bit each. */
+    /** Bit mask of the replicas on which the record is durable. */
     private int acknowledged;
-    /** Replicas that left the key to the partition's group before the record came: one bit each. */
+    /** Bit mask of the replicas that refused because the key is fenced or Raft-owned. */
     private int tooLate;
 
     private boolean askedLeader;
-    /** A replica did not take the record at once, or the ring changed: it is older than one way there and back. */
+    /** The record was resent, so it has existed for longer than one round trip. */
     private boolean repeated;
-    /** Of those that acknowledged, the ones that count for the level. */
+    /** The acknowledgements that count toward the level. */
     private final Quorums.Tally acknowledgements;
-    /** This store refused the record that it stamped; the others may hold it. */
+    /** The local write failed, but other replicas may hold the record. */
     private boolean missedHere;
-    /** Times that a replica did not take the record, over all of them. */
+    /** The total number of failed sends, for the backoff. */
     private int notTaken;
 
     QuorumWrite(Execution execution, Replication replication, ClientWrite write) {
@@ -59,7 +62,7 @@ final class QuorumWrite extends Operation implements StampListener {
         Quorum asked = quorums.asked();
         if (!enough(replication.upForWrites()) || (asked.question() && replication.up() < asked.questioned())) {
             int needed = asked.question() ? Math.max(asked.writes(), asked.questioned()) : asked.writes();
-            refuseUnlessOwned(replication.notEnough(needed, "acknowledge a write at " + Levels.name(level)));
+            refuseUnlessOwned(replication.notEnough(needed, "acknowledge a write at level " + Levels.name(level)));
         } else if (asked.question()) {
             versions = new VersionQuery(this);
             versions.start();
@@ -68,10 +71,9 @@ final class QuorumWrite extends Operation implements StampListener {
         }
     }
 
-    // --- 1. the version question at the register levels, then the stamp; merge and append here, send to the others
-    // ----
+    // --- 1. query versions, assign the timestamp, and append locally
 
-    /** False from the moment on that the write may have its dot, and when it is over. */
+    /** False once the write may have a dot or is complete. */
     boolean isBeforeStamp() {
         return !stamping && !isOver();
     }
@@ -114,7 +116,7 @@ final class QuorumWrite extends Operation implements StampListener {
             }
             return;
         }
-        // the others may still acknowledge; this store's copy is then one of the missing ones
+        // The other replicas may still form a quorum. This replica then needs repair.
         missedHere = true;
         if (isStale(why)) {
             awaitRing();
@@ -123,8 +125,7 @@ final class QuorumWrite extends Operation implements StampListener {
         }
     }
 
-    // --- 2. the record to the replicas, again and again while the operation lasts
-    // --------------------------------------
+    // --- 2. send the record to the other replicas, retrying until the operation completes
 
     private void send(int replica) {
         replication.trace().asked(replication.name(replica), OperationTrace.Step.WRITE);
@@ -150,7 +151,10 @@ final class QuorumWrite extends Operation implements StampListener {
         });
     }
 
-    /** The partition's group takes the key over, and this write came too late there. Elsewhere it may have been in time, and be taken over too. */
+    /**
+     * The replica was fenced before this write arrived. The write may have reached another replica in time and be part
+     * of the promotion, so only the Raft leader can determine its outcome.
+     */
     private void ownedAt(int replica) {
         tooLate |= 1 << replica;
         if (isOver()) {
@@ -173,9 +177,10 @@ final class QuorumWrite extends Operation implements StampListener {
     }
 
     /**
-     * What the group took over is all that it will ever know of the quorums' writes. Either this one was among them, or it never takes effect, and is
-     * begun anew. A context that does not name it proves nothing when others had the time to see and to replace it: they may have known only the
-     * replacement. A replacement has a later timestamp, so there was none if the whole context is older.
+     * Determines the outcome from the promoted record, which is all that the group will ever know of quorum writes. If
+     * its context covers this write, the write was applied. Otherwise the write never takes effect and is retried
+     * through Raft, unless another client had time to read and replace it. A replacement has a later timestamp, so
+     * there was none if the whole context is older.
      */
     private void takenOver(Outcome outcome) {
         KeyRecord record = stamped;
@@ -196,7 +201,7 @@ final class QuorumWrite extends Operation implements StampListener {
         }
     }
 
-    /** Then a group that took the key over found it: it asked a majority, too. */
+    /** A promotion fences a majority, so it has seen any write that a majority holds. */
     private boolean isHeldByMajority() {
         int held = 0;
         for (int replica = 0; replica < replication.replicas().size(); replica++) {
@@ -208,7 +213,7 @@ final class QuorumWrite extends Operation implements StampListener {
     private static Outcome perhapsTakenOver() {
         return new Outcome.Unknown(
                 Reason.TIMEOUT,
-                "a write at level strong took the key over at the same moment; this one may have been applied before it");
+                "a concurrent strong write promoted the key to Raft; this write may have been applied before it");
     }
 
     private Outcome applied(KeyRecord record) {
@@ -218,7 +223,7 @@ final class QuorumWrite extends Operation implements StampListener {
                 replication.servedBy(level, acknowledgements.all()));
     }
 
-    /** The same stamped record again: a merge, so idempotent. Only while the operation lasts; afterwards it is repair's business. */
+    /** Resends the same record, which is idempotent. After the operation completes, hints and repair take over. */
     private void sendLater(int replica) {
         repeated = true;
         if (renewed()) {
@@ -236,7 +241,10 @@ final class QuorumWrite extends Operation implements StampListener {
         });
     }
 
-    /** Each replica that never acknowledged comes here once: its last question or its wait for the next ended after the operation. */
+    /**
+     * Called once for each replica that never acknowledged, when its last attempt ends after the operation has
+     * completed.
+     */
     private void missed(int replica) {
         KeyRecord record = stamped;
         Outcome outcome = outcome();
@@ -262,7 +270,7 @@ final class QuorumWrite extends Operation implements StampListener {
         replication.node().missed().differs(replication.partition(), replication.storeId(replica));
     }
 
-    // --- 3. acknowledge at W ---------------------------------------------------------------------------------------
+    // --- 3. count W acknowledgements
 
     private boolean hasAcknowledged(int replica) {
         return (acknowledged & 1 << replica) != 0;
@@ -281,7 +289,7 @@ final class QuorumWrite extends Operation implements StampListener {
             return;
         }
         if (level == ConsistencyLevel.LOCAL && replica != replication.self()) {
-            return; // what local promises is this disk
+            return; // level local requires this node's disk
         }
         replication.trace().answered(replication.name(replica));
         acknowledgements.add(replica);
@@ -290,12 +298,15 @@ final class QuorumWrite extends Operation implements StampListener {
         }
     }
 
-    /** Both sets' W; at local this disk alone, in whichever set it is: what it holds it gives away before it drops it. */
+    /**
+     * Requires W in both replica sets. Level local needs only this node, in either set, because a replica is drained
+     * before it is dropped.
+     */
     private boolean enough(Quorums.Tally tally) {
         return level == ConsistencyLevel.LOCAL ? tally.all() > 0 : quorums.written(tally);
     }
 
-    // --- its end ---------------------------------------------------------------------------------------------------
+    // --- completion
 
     @Override
     void finish(Outcome outcome) {
@@ -337,10 +348,13 @@ final class QuorumWrite extends Operation implements StampListener {
             finish(new Outcome.Unknown(
                     Reason.TIMEOUT, quorums.written(acknowledgements, level) + "; the write may have been applied"));
         } else if (stamping) {
-            finish(new Outcome.Unknown(
-                    Reason.TIMEOUT, "the coordinator's disk did not answer in time; the write may have been applied"));
+            finish(
+                    new Outcome.Unknown(
+                            Reason.TIMEOUT,
+                            "the coordinator's disk write did not complete before the deadline; the write may have been applied"));
         } else {
-            finish(replication.notEnough(quorums.asked().questioned(), "answer the version question in time"));
+            finish(replication.notEnough(
+                    quorums.asked().questioned(), "respond to the version query before the deadline"));
         }
     }
 
@@ -350,10 +364,10 @@ final class QuorumWrite extends Operation implements StampListener {
                 new Outcome.NotApplied(
                         Reason.TOO_MANY_SIBLINGS,
                         false,
-                        "the key has as many siblings as allowed: read it and write with the context of the answer");
+                        "the key has reached the sibling limit; read it, then write with the returned context");
             case BAD_CONTEXT ->
                 new Outcome.NotApplied(
-                        Reason.INVALID_CONTEXT, false, "the context names versions that this cluster never gave");
+                        Reason.INVALID_CONTEXT, false, "the context contains versions that this cluster never issued");
             case DISK_FULL ->
                 new Outcome.NotApplied(
                         Reason.DISK_FULL,
@@ -362,14 +376,20 @@ final class QuorumWrite extends Operation implements StampListener {
                                 + " is full; delete keys or increase spec.storage.size");
             case OVERLOADED ->
                 new Outcome.NotApplied(
-                        Reason.OVERLOADED, true, "node " + replication.node().name() + " has too much to write");
+                        Reason.OVERLOADED,
+                        true,
+                        "node " + replication.node().name()
+                                + " is overloaded: its write queue is full; retry with backoff");
             case CANNOT_SAY, RECOVERING ->
                 new Outcome.NotApplied(
                         Reason.CANNOT_SAY, true, "node " + replication.node().name() + " " + why.reason());
             case WRONG_EPOCH, NOT_A_REPLICA ->
                 new Outcome.NotApplied(Reason.WRONG_EPOCH, true, "the ring changed while the write was prepared");
             case BELOW_WATERMARK ->
-                new Outcome.NotApplied(Reason.CLOCK_SKEW, true, "the clock of this node is behind what it promised");
+                new Outcome.NotApplied(
+                        Reason.CLOCK_SKEW,
+                        true,
+                        "this node's clock is behind the repair watermark; check the time synchronization of its host");
             case TOO_LARGE, FAILED, OWNED ->
                 new Outcome.NotApplied(
                         Reason.STORE_FAILED,
@@ -382,9 +402,9 @@ final class QuorumWrite extends Operation implements StampListener {
         return new Outcome.Unknown(here.reason(), here.message() + "; other replicas may have the write");
     }
 
-    // --- a newer ring ----------------------------------------------------------------------------------------------
+    // --- ring changes
 
-    /** Between the request for a dot and the dot there is no saying what a second operation would write. */
+    /** While the timestamp is being assigned, a successor could not know which record to write. */
     @Override
     boolean isRenewable() {
         return !stamping || stamped != null;
@@ -400,7 +420,7 @@ final class QuorumWrite extends Operation implements StampListener {
         }
     }
 
-    /** Goes on with the record that was stamped under an older ring, as it is. */
+    /** Continues with the unchanged record from the operation under the previous ring. */
     private void resume(KeyRecord record, ByteString bytes) {
         stamping = true;
         repeated = true;

@@ -4,18 +4,18 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.wire.Levels;
 
 /**
- * The quorums of one operation. While its partition moves there are two sets of replicas, the present and the next ones; otherwise both
- * are the same.
+ * The quorums of one operation. While the partition moves, they apply to both the source and the target replicas;
+ * otherwise both sets are the same.
  *
- * @param old of the replicas
- * @param target of the replicas after the move
- * @param asked of the set that reads and version questions ask: one of the two
- * @param oldHolders how many of the replicas must durably hold the answer of a read
- * @param targetHolders how many of those after the move must
+ * @param old the quorum of the source replicas
+ * @param target the quorum of the target replicas
+ * @param asked the one of these two that reads and version queries use
+ * @param oldHolders the source replicas that must durably hold a read's result
+ * @param targetHolders the target replicas that must durably hold a read's result
  */
 record Quorums(Quorum old, Quorum target, Quorum asked, int oldHolders, int targetHolders) {
 
-    /** Durable acknowledgements, or copies of an answer, in both sets. One that is in both counts in both. */
+    /** Counts replicas per set. A replica that is in both sets counts in both. */
     static final class Tally {
         private final Replication replication;
         private int old;
@@ -49,21 +49,21 @@ record Quorums(Quorum old, Quorum target, Quorum asked, int oldHolders, int targ
         return acknowledged.old >= old.writes() && acknowledged.target >= target.writes();
     }
 
-    /** How many acknowledgements there are, of how many. */
+    /** Describes the acknowledgements for an error message. */
     String written(Tally acknowledged, ConsistencyLevel level) {
-        String present = acknowledged.old + " of the " + old.writes() + " acknowledgements that " + Levels.name(level)
-                + " needs came in time";
+        String present = acknowledged.old + " of the " + old.writes() + " acknowledgements required for level "
+                + Levels.name(level) + " arrived before the deadline";
         return old.equals(target) && acknowledged.old == acknowledged.target
                 ? present
                 : present + ", and " + acknowledged.target + " of the " + target.writes()
-                        + " of those replicas that the partition moves to";
+                        + " required from the target replicas of the partition's move";
     }
 
     boolean held(Tally held) {
         return held.old >= oldHolders && held.target >= targetHolders;
     }
 
-    /** Whether one more copy there is wanted, when those on their way arrive. */
+    /** Whether a write-back to this replica is still needed, assuming that those in flight succeed. */
     boolean lacks(Tally held, Tally outstanding, Replication replication, int replica) {
         return (replication.isOld(replica) && held.old + outstanding.old < oldHolders)
                 || (replication.isTarget(replica) && held.target + outstanding.target < targetHolders);

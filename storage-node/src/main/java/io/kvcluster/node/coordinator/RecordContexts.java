@@ -13,14 +13,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tokens that are bound to the ring's cluster and the key, and judged by the node's clock and the ring's members. */
+/**
+ * Issues context tokens that are bound to the cluster and the key, and validates them against the node's clock and the
+ * ring's members.
+ */
 final class RecordContexts implements Contexts {
     private static final byte[] NO_BYTES = {};
 
     private final Supplier<@Nullable Ring> rings;
     private final LongSupplier hlc;
 
-    /** @param hlc the greatest stamp that a sound context can name now */
+    /** @param hlc supplies the highest timestamp that a valid context can contain */
     RecordContexts(Supplier<@Nullable Ring> rings, LongSupplier hlc) {
         this.rings = rings;
         this.hlc = hlc;
@@ -70,7 +73,10 @@ final class RecordContexts implements Contexts {
         };
     }
 
-    /** A store that left the ring is named by contexts of keys that it wrote; whether this is one, only the record can tell. */
+    /**
+     * The entries of stores that are not in the ring. Only the record can show whether such a store is a former member
+     * that wrote the key.
+     */
     private static Context strangers(Context context, Ring ring) {
         return Context.of(context.entries().stream()
                 .filter(entry -> ring.member(entry.actor().storeIdText()).isEmpty())
@@ -80,7 +86,7 @@ final class RecordContexts implements Contexts {
     private Ring ring() {
         Ring ring = rings.get();
         if (ring == null) {
-            throw new IllegalStateException("no operation runs without a ring");
+            throw new IllegalStateException("an operation is running without a ring");
         }
         return ring;
     }

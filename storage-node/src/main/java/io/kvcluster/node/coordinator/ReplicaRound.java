@@ -4,17 +4,18 @@ import io.kvcluster.node.seams.Loop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One question to the replicas of a partition, and the count of their answers. As few as needed are asked, this node first, live ones
- * before dead ones; one more for each that refuses or cannot be reached, all when one is slow. While one is silent, those that refused
- * are asked again and again: a link that was missing may be back. On the operation's loop.
+ * Sends one request to a partition's replicas and counts the responses. It contacts as few as needed: this node first,
+ * then live replicas before suspected ones. Each failure adds one replica, and a slow response adds all. While a
+ * response is outstanding, failed replicas are retried, because they may have reconnected. Confined to the operation's
+ * loop.
  */
 final class ReplicaRound {
     interface Question {
-        /** Asks the replica; {@link #answered} or {@link #refused} follows. */
+        /** Sends the request. {@link #answered} or {@link #refused} must follow. */
         void ask(int replica);
     }
 
-    /** Each wait before those that refused are asked again is twice the one before, so often: up to 0.8 s in production. */
+    /** The retry delay doubles this many times, to 0.8 s by default. */
     private static final int DOUBLINGS = 4;
 
     private static final byte UNASKED = 0;
@@ -29,7 +30,7 @@ final class ReplicaRound {
     private int answered;
     private int needed;
     private boolean stopped;
-    /** A replica was {@link #withdrawn}: it is asked again though no other is silent. */
+    /** A replica was {@link #withdrawn}, so it is retried even if no response is outstanding. */
     private boolean persists;
 
     private Loop.@Nullable Timer hedge;
@@ -41,7 +42,7 @@ final class ReplicaRound {
         this.states = new byte[replication.replicas().size()];
     }
 
-    /** Asks until {@code needed} answers are there or on their way. */
+    /** Sends requests until {@code needed} responses have arrived or are outstanding. */
     void need(int needed) {
         this.needed = needed;
         askMissing();
@@ -55,20 +56,20 @@ final class ReplicaRound {
         answered++;
     }
 
-    /** This replica gives no answer now; another is asked if there is one. */
+    /** Records a failure and contacts another replica if there is one. */
     void refused(int replica) {
         outstanding--;
         refusedNow(replica);
     }
 
-    /** Its answer is of no use without more that it did not give: it counts as one that refused, and is asked again in any case. */
+    /** Discards a response whose values could not be fetched. The replica counts as failed and is always retried. */
     void withdrawn(int replica) {
         answered--;
         persists = true;
         refusedNow(replica);
     }
 
-    /** Its answer is slow to become of use: another gives one too, if there is one. */
+    /** Contacts one additional replica, if there is one. */
     void oneMore() {
         int replica = next();
         if (replica >= 0 && !stopped) {
@@ -85,17 +86,17 @@ final class ReplicaRound {
         }
     }
 
-    /** Before those that failed in so many rounds before are asked once more. */
+    /** The backoff before the given retry round. */
     static long waitBefore(int round, OperationSettings settings) {
         return settings.retryAfter() << Math.min(round, DOUBLINGS);
     }
 
-    /** Answers that are there. */
+    /** The number of responses. */
     int count() {
         return answered;
     }
 
-    /** True when the needed answers can no longer come. One that is silent may only be slow. */
+    /** Whether the required responses can no longer arrive. An outstanding response may only be slow. */
     boolean hopeless() {
         return answered < needed && outstanding == 0 && next() < 0 && !(persists && again != null);
     }
@@ -149,7 +150,8 @@ final class ReplicaRound {
         int dead = -1;
         for (int i = 0; i < states.length; i++) {
             int replica =
-                    (replication.self() + i) % states.length; // each coordinator has another neighbour: load is spread
+                    // starting at this node spreads the load across coordinators
+                    (replication.self() + i) % states.length;
             if (states[replica] == UNASKED && replication.isReader(replica)) {
                 if (replication.isUp(replica)) {
                     return replica;

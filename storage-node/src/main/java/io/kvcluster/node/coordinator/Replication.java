@@ -20,10 +20,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas of one partition under one ring, and what an operation over them needs.
+ * The replicas of one partition under one ring, with the services that an operation on them needs.
  *
- * @param replicas those that take writes: while the partition moves those of both sets, the old ones first
- * @param self index of this node in {@code replicas}; -1 when it does not hold the partition any more
+ * @param replicas the replicas that receive writes; during a move, the source replicas and then the target replicas
+ * @param self this node's index in {@code replicas}; -1 if it no longer holds the partition
  */
 record Replication(
         Node node,
@@ -35,7 +35,7 @@ record Replication(
         Loop loop,
         OperationTrace trace) {
 
-    /** The parts of the node that operations use; the same for all. */
+    /** The node's services that all operations share. */
     record Node(
             String name,
             String storeId,
@@ -62,8 +62,11 @@ record Replication(
         return new Replication(node, ring, partition, holders, self, local, loop, trace);
     }
 
-    /** The same under a newer ring that changed the partition; null while there is none. What older acknowledgements said is void. */
-    @SuppressWarnings("ReferenceEquality") // an equal ring that is another object is only looked at again
+    /**
+     * The replica set under a newer ring that changed the partition; null if there is none. Earlier acknowledgements do
+     * not count for it.
+     */
+    @SuppressWarnings("ReferenceEquality") // an identity check, as a fast path
     @Nullable Replication renewed() {
         Ring now = node.rings().current();
         return now == ring || now.changedEpoch(partition) <= ring.epoch()
@@ -71,13 +74,13 @@ record Replication(
                 : of(node, now, partition, local, loop, trace);
     }
 
-    /** Whether this node may begin an operation of the partition. */
+    /** Whether this node may coordinate operations of the partition. */
     boolean coordinates() {
         return ring.coordinates(partition, node.storeId());
     }
 
     Quorums quorums(ConsistencyLevel level) {
-        // a follower answers alone: what it has applied is in the order of the leader
+        // In single-leader mode one follower suffices, because it applies writes in the leader's order.
         int read = ring.hasSingleLeader(partition) ? 1 : ring.read(partition);
         Quorum old = node.rule().of(level, ring.replicas(partition).size(), read, ring.write(partition));
         if (!ring.moves(partition)) {
@@ -106,12 +109,12 @@ record Replication(
         return ring.moves(partition) ? ring.isTarget(partition, storeId(replica)) : isOld(replica);
     }
 
-    /** Reads and version questions ask it. */
+    /** Whether reads and version queries use this replica. */
     boolean isReader(int replica) {
         return readsTarget() ? isTarget(replica) : isOld(replica);
     }
 
-    /** A message to a replica, under this ring and as a part of this operation. */
+    /** A message builder with this ring's epoch and this operation's trace context. */
     PeerMessage.Builder message() {
         return message(ring, trace).setPartition(partition);
     }
@@ -144,7 +147,7 @@ record Replication(
         return up;
     }
 
-    /** Those that reads and version questions ask and that are up. */
+    /** The number of live replicas that reads and version queries use. */
     int up() {
         int up = 0;
         for (int i = 0; i < replicas.size(); i++) {
@@ -162,26 +165,28 @@ record Replication(
     Outcome notEnough(int needed, String what) {
         int up = up();
         String present = up < needed || ring.moves(partition)
-                ? up + " are up"
-                : "and not enough of the " + up + " that seem to be up did"; // one may have ended a moment ago
+                ? up + "but only " + up + " are up"
+                : "but too few of the " + up + " that appear to be up did so"; // one may have just failed
         return new Outcome.NotApplied(
                 Reason.NOT_ENOUGH_REPLICAS,
                 true,
                 needed + " of " + replicas.size() + " replicas must " + what + ", " + present
-                        + (ring.moves(partition) ? "; the partition moves, and both sets must" : ""));
+                        + (ring.moves(partition)
+                                ? "; the partition is moving, so both its source and target replicas need a quorum"
+                                : ""));
     }
 
     static Outcome ringChanged() {
         return new Outcome.NotApplied(
-                Reason.WRONG_EPOCH, true, "the ring changed, and this node is no replica any more");
+                Reason.WRONG_EPOCH, true, "the ring changed, and this node is no longer a replica of the key");
     }
 
-    /** A replica's answer is none. */
+    /** Reports a malformed response. */
     void unreadable(int replica, UnreadableException what) {
         node.peers().unreadable(storeId(replica), what);
     }
 
-    /** Only whether the ring was too old, or the key is its group's, is to be known of a peer's refusal. */
+    /** Operations distinguish only a stale ring and a Raft-owned key. Every other failure is treated alike. */
     static Refusal toRefusal(PeerFailure why) {
         return switch (why) {
             case WRONG_EPOCH -> Refusal.WRONG_EPOCH;

@@ -17,9 +17,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Conflict policy Custom: replicas keep siblings, and the user's resolver makes one value of them. A read gives its result and
- * stores nothing; a write stores it, under the write's own dot and with a context that covers what went into it, so whatever the
- * coordinator had not seen stays a sibling. Without a result all is as under Siblings. On the operation's loop.
+ * Applies conflict policy Custom: replicas keep siblings, and the user's resolver merges them into one value. A read
+ * returns the result without storing it. A write stores it under the write's own dot, with a context that covers the
+ * merged siblings, so versions that the coordinator has not seen remain siblings. If the resolver fails, the behavior
+ * is that of Siblings. Confined to the operation's loop.
  */
 final class Resolution {
     private final Coordination.@Nullable Custom custom;
@@ -30,7 +31,7 @@ final class Resolution {
         this.hlc = hlc;
     }
 
-    /** Gives the record as a reader sees it. */
+    /** Passes the record as a reader sees it to {@code done}. */
     void view(Key key, KeyRecord record, long nowMillis, Loop loop, Consumer<KeyRecord> done) {
         Coordination.Custom with = custom;
         String name = with == null ? null : with.name().get();
@@ -50,7 +51,7 @@ final class Resolution {
         }
     }
 
-    /** Gives the write as it is to be stamped. */
+    /** Merges the write with the local siblings before it gets a timestamp. */
     void write(Replication replication, Key key, ClientWrite write, Consumer<ClientWrite> then) {
         Coordination.Custom with = custom;
         String name = with == null ? null : with.name().get();
@@ -64,7 +65,7 @@ final class Resolution {
                 byte[] encoded = held.encoded();
                 KeyRecord record = encoded == null ? null : replication.local().decoded(key, encoded);
                 if (record == null) {
-                    then.accept(write); // without any, or damaged: then the write itself meets that, and says so
+                    then.accept(write); // absent or corrupt; the write itself reports corruption
                 } else {
                     merge(with.resolvers(), name, record, replication.loop(), key, write, then);
                 }
@@ -72,7 +73,7 @@ final class Resolution {
 
             @Override
             public void refused(Refusal why) {
-                then.accept(write); // the write itself meets the same, and says so
+                then.accept(write); // the write itself gets and reports the same refusal
             }
         });
     }
@@ -88,7 +89,7 @@ final class Resolution {
         byte[] value = write.value();
         List<byte[]> values = new ArrayList<>(values(held, Hlc.millis(hlc.moment()), write.context()));
         if (value == null || values.isEmpty()) {
-            // a delete takes away what its coordinator sees, for that is what a reader is shown
+            // A delete supersedes all local siblings, because readers saw them merged into one value.
             then.accept(write.having(value, held.context()));
             return;
         }
@@ -101,7 +102,7 @@ final class Resolution {
                 merged -> then.accept(merged == null ? write : write.having(merged, held.context())));
     }
 
-    /** Of the live siblings that the context does not cover. */
+    /** The values of the live siblings that the context does not cover. */
     private static List<byte[]> values(KeyRecord record, long nowMillis, Context seen) {
         return record.siblings().stream()
                 .filter(sibling -> sibling.isLive(nowMillis) && !seen.covers(sibling.dot()))

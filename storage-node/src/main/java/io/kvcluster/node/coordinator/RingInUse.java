@@ -4,12 +4,12 @@ import io.kvcluster.ring.Ring;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The ring that this node has adopted. Only of a node that has one: its first operation begins later. Any thread. */
+/** The node's current ring. Operations start only after the first ring is adopted. Thread-safe. */
 record RingInUse(Supplier<@Nullable Ring> rings) {
     Ring current() {
         Ring ring = rings.get();
         if (ring == null) {
-            throw new IllegalStateException("the ring went away");
+            throw new IllegalStateException("an operation is running without a ring");
         }
         return ring;
     }

@@ -5,7 +5,7 @@ import io.kvcluster.ring.Ring;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The conflict policy of the ring in use, resolved once for each ring. Any thread. */
+/** The conflict policy of the current ring, cached per ring. Thread-safe. */
 public final class RingPolicies implements Supplier<ConflictPolicy> {
     private record Resolved(Ring ring, ConflictPolicy policy) {}
 
@@ -17,11 +17,11 @@ public final class RingPolicies implements Supplier<ConflictPolicy> {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // an equal ring that is another object is only resolved again
+    @SuppressWarnings("ReferenceEquality") // a false mismatch only repeats the lookup
     public ConflictPolicy get() {
         Ring ring = rings.get();
         if (ring == null) {
-            throw new IllegalStateException("records are merged under a ring only");
+            throw new IllegalStateException("cannot merge records without a ring");
         }
         Resolved known = resolved;
         if (known == null || known.ring() != ring) {
@@ -31,7 +31,7 @@ public final class RingPolicies implements Supplier<ConflictPolicy> {
         return known.policy();
     }
 
-    /** The name of the resolver in force; null unless the policy is Custom. */
+    /** The active resolver's name; null unless the policy is Custom. */
     public @Nullable String resolver() {
         Ring ring = rings.get();
         String name = ring == null ? "" : ring.defaults().getResolver();

@@ -26,8 +26,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of the records that a replica stores, for disaster recovery. It contacts no peer, waits for no Raft leader and also reads a
- * suspect replica, so it promises nothing about acknowledged writes. It changes no record. Runs on the partition's loop.
+ * Reads one page of a replica's stored records, for disaster recovery. It contacts no peer, waits for no Raft leader
+ * and also reads a suspect replica, so acknowledged writes may be missing. It changes no record. Runs on the
+ * partition's loop.
  */
 final class StoredRecordScan {
     private final Replication.Node node;

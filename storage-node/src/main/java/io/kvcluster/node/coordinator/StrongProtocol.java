@@ -11,8 +11,8 @@ import io.kvcluster.ring.Ring;
 import java.util.List;
 
 /**
- * Level strong, and every operation of a key that the partition's group decides on. A read of a key that no group was ever asked for is
- * served by quorums, whose register is linearizable too.
+ * Serves level strong, and every operation on a Raft-owned key. A strong read of a key that was never promoted uses a
+ * quorum read, which is also linearizable.
  */
 final class StrongProtocol implements Protocol {
     private final Replication.Node node;
@@ -20,7 +20,7 @@ final class StrongProtocol implements Protocol {
     private final List<PartitionReplica> replicas;
     private final Protocol quorums;
 
-    /** @param replicas by partition */
+    /** @param replicas indexed by partition */
     StrongProtocol(Replication.Node node, GroupLeaders groups, List<PartitionReplica> replicas, Protocol quorums) {
         this.replicas = replicas;
         this.node = node;
@@ -38,13 +38,14 @@ final class StrongProtocol implements Protocol {
         boolean asked = execution.command().request().level() != null
                 || execution.command().request().condition() != null;
         if (missing != null && !asked) {
-            quorums.serve(execution, ring); // the cluster's default: linearizable too, as long as no group has begun
+            // strong is only the default here, and quorum is linearizable while no group has started
+            quorums.serve(execution, ring);
         } else if (missing != null) {
             execution.end(new Outcome.NotApplied(
                     Reason.NOT_BUILT,
                     true,
-                    "level strong is served once every member of the cluster knows it: " + missing
-                            + "; quorum is the strongest level until then"));
+                    "level strong is unavailable until every member supports Raft: " + missing
+                            + "; use level quorum until then"));
         } else if (ofQuorums && read) {
             quorums.serve(execution, ring);
         } else {
@@ -52,7 +53,7 @@ final class StrongProtocol implements Protocol {
         }
     }
 
-    /** As far as the copy here knows; the others may know better, and say so. */
+    /** Based on the local replica. If another replica reports Raft ownership, the operation is redirected then. */
     private boolean isOfQuorums(Execution execution) {
         Held held = replicas.get(execution.partition())
                 .group()

@@ -4,17 +4,17 @@ import io.kvcluster.node.version.KeyRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of large records, of which replicas answer a read with the digest alone: each version set is fetched from one replica that
- * has it, and from another as well when that one takes long.
+ * Fetches the values of large records, for which replicas return only a digest. Each distinct record is fetched from
+ * one replica, and from a second if the first is slow.
  */
 final class ValueFetch {
     private final QuorumRead read;
-    /** Those of the read, by replica. */
+    /** The read's responses, by replica. */
     private final QuorumRead.@Nullable Copy[] copies;
 
-    /** Replicas whose values are on their way: one bit each. */
+    /** Bit mask of the replicas with a fetch in flight. */
     private int fetched;
-    /** Of these, those that take long: others are asked as if they had not been. */
+    /** Bit mask of the slow fetches, which no longer count as in flight. */
     private int late;
 
     ValueFetch(QuorumRead read, QuorumRead.@Nullable Copy[] copies) {
@@ -22,7 +22,10 @@ final class ValueFetch {
         this.copies = copies;
     }
 
-    /** Fewer copies than needed have their values. True: the missing ones are on their way, from as few replicas as will do. */
+    /**
+     * Returns true if too few responses have their values, and fetches the missing ones from as few replicas as
+     * possible.
+     */
     boolean isLacking(int needed) {
         int coming = 0;
         int whole = 0;
@@ -63,13 +66,13 @@ final class ValueFetch {
         });
     }
 
-    /** The replica gave its values, or will not. */
+    /** The fetch from this replica succeeded or failed. */
     void ended(int replica) {
         fetched &= ~(1 << replica);
         late &= ~(1 << replica);
     }
 
-    /** The values of this version set are on their way. */
+    /** Whether a fetch of the record with this digest is in flight. */
     private boolean isComing(long digest) {
         int soon = fetched & ~late;
         for (int replica = 0; soon != 0 && replica < copies.length; replica++) {

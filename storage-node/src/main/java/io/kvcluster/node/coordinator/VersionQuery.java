@@ -14,8 +14,8 @@ import io.kvcluster.proto.peer.VersionQuestion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The version question of a write at a register level: a majority tells the greatest dot that it holds of the key, so that the stamp
- * exceeds every dot that a completed write may have.
+ * The first phase of a write at quorum or all. A majority reports its highest dot for the key, so that the new
+ * timestamp exceeds that of every completed write.
  */
 final class VersionQuery implements ReplicaRound.Question {
     private final QuorumWrite write;
@@ -112,7 +112,7 @@ final class VersionQuery implements ReplicaRound.Question {
             round.stop();
             write.stampAbove(found);
         } else if (round.hopeless() && !write.awaitsRing()) {
-            write.finish(replication.notEnough(needed, "answer the version question"));
+            write.finish(replication.notEnough(needed, "respond to the version query"));
         }
     }
 }

@@ -12,9 +12,9 @@ import io.kvcluster.proto.peer.WriteRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of a read, and the replicas that durably hold it. At the register levels others get it before it is given: as few as
- * needed, one more for each that fails, all when one is slow. At the weaker levels those that answered with less get it behind the
- * answer.
+ * Writes a read's result back to stale replicas. At quorum and above this precedes the response: it contacts as few
+ * replicas as needed, one more for each failure, and all if one is slow. At weaker levels, stale replicas are repaired
+ * after the response.
  */
 final class WriteBack {
     private final QuorumRead read;
@@ -25,11 +25,11 @@ final class WriteBack {
     private final long decidedMillis;
     private final int replicas;
 
-    /** One bit for each replica, as in the two below. */
+    /** Bit mask of the replicas that durably hold the result. */
     private int holders;
-    /** In the round of now. There is one round at a time, however many replicas fail. */
+    /** Bit mask of the replicas contacted in the current round. Only one round runs at a time. */
     private int tried;
-    /** To be tried again in the next round. */
+    /** Bit mask of the replicas to retry in the next round. */
     private int failed;
 
     private boolean roundDue;
@@ -37,7 +37,9 @@ final class WriteBack {
     private final Quorums.Tally held;
     private final Quorums.Tally outstanding;
 
-    /** @param decidedMillis when it was decided what has expired; once, for a later look might say otherwise */
+    /**
+     * @param decidedMillis the HLC time at which expiry was evaluated; fixed, because a later evaluation could differ
+     */
     WriteBack(QuorumRead read, @Nullable KeyRecord record, long decidedMillis) {
         this.read = read;
         this.replication = read.replication;
@@ -50,7 +52,7 @@ final class WriteBack {
         this.outstanding = new Quorums.Tally(replication);
     }
 
-    /** Null: there is none. */
+    /** Null if the key is absent. */
     @Nullable KeyRecord record() {
         return record;
     }
@@ -59,7 +61,7 @@ final class WriteBack {
         return decidedMillis;
     }
 
-    /** Those that answered with the very same. */
+    /** Counts the replicas that returned exactly the merged record. */
     int countHolders() {
         for (int replica = 0; replica < replicas; replica++) {
             if (!differed(replica)) {
@@ -81,7 +83,7 @@ final class WriteBack {
         }
     }
 
-    // --- before the answer
+    // --- before the response
 
     void start() {
         send();
@@ -100,13 +102,13 @@ final class WriteBack {
         sendAsNeeded(lacking, encoded, true);
         sendAsNeeded(lacking, encoded, false);
         if (quorums.lacks(held, outstanding) && !roundDue) {
-            // all were tried: those that failed are tried again until the deadline
+            // All replicas were tried. Retry the failed ones until the deadline.
             roundDue = true;
             read.after(ReplicaRound.waitBefore(rounds++, replication.node().settings()), this::nextRound);
         }
     }
 
-    /** @param answeredBefore to those that answered the read: they are asked first */
+    /** @param answeredBefore send only to replicas that responded to the read, which are preferred */
     private void sendAsNeeded(KeyRecord lacking, byte[] encoded, boolean answeredBefore) {
         for (int replica = 0; replica < replicas; replica++) {
             if (((holders | tried) & 1 << replica) == 0
@@ -126,7 +128,7 @@ final class WriteBack {
         }
     }
 
-    /** One of those that have it on its way is slow: the others get it too. */
+    /** Hedges a slow write-back by sending to all remaining replicas. */
     private void sendToAll() {
         KeyRecord lacking = record;
         if (read.isOver() || lacking == null || quorums.held(held)) {
@@ -145,9 +147,9 @@ final class WriteBack {
         }
     }
 
-    // --- behind the answer
+    // --- after the response
 
-    /** Replicas that answered with less get it, and no client waits for it. */
+    /** Repairs stale replicas in the background. */
     void repairBehind() {
         KeyRecord lacking = record;
         if (lacking == null || held.all() == replicas) {
@@ -224,7 +226,7 @@ final class WriteBack {
         }
     }
 
-    /** @param owned the replica leaves the key to the partition's group */
+    /** @param owned the replica refused because the key is fenced or Raft-owned */
     private void notWritten(int replica, boolean owned) {
         outstanding.remove(replica);
         if (owned && quorums.asked().writeBack()) {

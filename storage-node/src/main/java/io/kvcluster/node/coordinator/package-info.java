@@ -1,20 +1,23 @@
 /**
- * One client operation over several replicas. {@link io.kvcluster.node.coordinator.Coordinator} makes an {@code Execution} of each
- * command, which runs on the core loop of its key's partition, and chooses the {@code Protocol} that serves it. There is one,
- * {@code QuorumProtocol}, with one small object for each operation in flight:
+ * Runs one client operation across a partition's replicas. {@link io.kvcluster.node.coordinator.Coordinator} wraps each
+ * command in an {@link io.kvcluster.node.coordinator.Execution}, posts it to the partition's core loop, and selects a
+ * {@link io.kvcluster.node.coordinator.Protocol}.
  *
- * <ol>
- *   <li>{@code QuorumWrite}: ask a majority for the greatest dot (register levels only, {@code VersionQuery}), stamp once, merge and
- *       append here, send the whole record to the other replicas, acknowledge at W.
- *   <li>{@code QuorumRead}: ask R replicas, merge, at register levels make N−M+1 replicas hold the answer ({@code WriteBack}), answer.
- *   <li>{@code Forward}: this node holds no copy, so a replica coordinates.
- * </ol>
+ * <p>{@link io.kvcluster.node.coordinator.QuorumProtocol} serves leaderless keys:
+ * <ul>
+ * <li>{@link io.kvcluster.node.coordinator.QuorumWrite} queries a majority for the highest version (at quorum and all),
+ * assigns a timestamp, appends locally, sends the record to the other replicas, and succeeds after W acknowledgements.
+ * <li>{@link io.kvcluster.node.coordinator.QuorumRead} reads R replicas and merges the results. At quorum and above, it
+ * writes the result back to enough replicas before it returns.
+ * <li>{@link io.kvcluster.node.coordinator.Forward} passes the command to a replica if this node is not one.
+ * </ul>
  *
- * Reads and writes are an {@code Operation}: deadline, one outcome, a new beginning under a newer ring. A {@code ReplicaRound} asks
- * replicas and counts their answers.
+ * <p>This is the multi-writer register of Attiya, Bar-Noy and Dolev (1995), with Lynch and Shvartsman's query phase.
+ * {@link io.kvcluster.node.coordinator.PeerRequests} is the replica's side of these messages.
  *
- * <p>{@code PeerRequests} serves the other side of the same messages. After the multi-writer register of Attiya, Bar-Noy and
- * Dolev (1995), with Lynch and Shvartsman's query phase before each write.
+ * <p>{@link io.kvcluster.node.coordinator.StrongProtocol} and {@link
+ * io.kvcluster.node.coordinator.SingleLeaderProtocol} send the command to the partition's Raft leader with a {@link
+ * io.kvcluster.node.coordinator.LeaderOperation}.
  */
 @NullMarked
 package io.kvcluster.node.coordinator;

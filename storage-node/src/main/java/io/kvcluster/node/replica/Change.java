@@ -5,30 +5,33 @@ import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import org.jspecify.annotations.Nullable;
 
-/** One way to change a key: decides what to append to what the replica holds. Asked once, or twice when it needs the values. */
+/**
+ * A modification of one key: decides which record to append, given the current one. It is called a second time if it
+ * needs the current values.
+ */
 interface Change {
     /**
-     * @param meta of what is held, null for nothing
-     * @param full what is held with its values; null when not loaded, or nothing is held
+     * @param meta the current metadata; null if the key is absent
+     * @param full the current record; null if it is not loaded or the key is absent
      */
     Decision decide(@Nullable RecordMeta meta, @Nullable KeyRecord full);
 
     sealed interface Decision {
         record Append(KeyRecord record, byte[] encoded) implements Decision {}
 
-        /** What is held covers it already. */
+        /** The current record already includes the change. */
         enum Covered implements Decision {
             COVERED
         }
 
-        /** The values of what is held are needed to decide. */
+        /** The decision needs the current values. */
         enum NeedsValues implements Decision {
             NEEDS_VALUES
         }
 
         record Refuse(Refusal why) implements Decision {}
 
-        /** No stamp above {@code floor} may be given before the next reservation is durable; then decide again. */
+        /** Decide again once a timestamp above {@code floor} is reserved. */
         record AwaitStamp(long floor) implements Decision {}
     }
 }

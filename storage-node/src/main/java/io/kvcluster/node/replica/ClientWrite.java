@@ -5,27 +5,27 @@ import io.kvcluster.node.version.Context;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client wants of one key.
+ * A client's put or delete of one key.
  *
- * @param value null deletes
- * @param context what the client had seen; empty when it gave none
- * @param expiry after which the value counts as deleted
- * @param found the greatest dots that the version question found, which the stamp must exceed; empty for none
- * @param unvouched the part of the context that names stores which the ring does not: sound only where the record knows it, for a
- *     store that left wrote to keys that are still there
+ * @param value null for a delete
+ * @param context the client's causal context; empty for none
+ * @param expiry when the value expires
+ * @param found the highest dots from the version query, which the new timestamp must exceed; empty for none
+ * @param unvouched the context entries of stores that are not in the ring. They are valid only if the record has them
+ *     too, which happens when a former member wrote the key
  */
 public record ClientWrite(byte @Nullable [] value, Context context, Expiry expiry, Context found, Context unvouched) {
-    /** One whose context names members only. */
+    /** For a context that contains only current members. */
     public ClientWrite(byte @Nullable [] value, Context context, Expiry expiry, Context found) {
         this(value, context, expiry, found, Context.EMPTY);
     }
 
-    /** Another value, which takes the place of all that {@code seen} covers too. */
+    /** The same write with another value, which also supersedes every version in {@code seen}. */
     public ClientWrite having(byte @Nullable [] other, Context seen) {
         return new ClientWrite(other, context.merge(seen), expiry, found, unvouched);
     }
 
-    /** The same, to be stamped above the answers to the version question. */
+    /** The same write with the result of the version query. */
     public ClientWrite above(Context found) {
         return new ClientWrite(value, context, expiry, found, unvouched);
     }

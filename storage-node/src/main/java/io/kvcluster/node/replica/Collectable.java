@@ -6,18 +6,18 @@ import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.SiblingMeta;
 
 /**
- * Which records say no more than that something is gone, and may be forgotten (ADR 17). Not one that the partition's group decides on:
- * a quorum would take the key back. The group gives it back first. Pure.
+ * Decides which deleted or expired records can be garbage-collected (ADR 17). A Raft-owned record cannot, because
+ * quorum writes would be accepted for the key again; the group must release it first.
  */
 final class Collectable {
     private Collectable() {}
 
-    /** Nothing but tombstones and versions that expire: some watermark will cover it. */
+    /** Whether all versions are tombstones or have an expiry, so that the watermark will eventually pass the record. */
     static boolean mayBecome(RecordMeta meta) {
         return !KeyRecord.isOfGroup(meta.generation()) && mayEnd(meta);
     }
 
-    /** The group decides on it, and may give it back some day. */
+    /** Whether the key is Raft-owned and can eventually be released. */
     static boolean mayBeReleased(RecordMeta meta) {
         return meta.generation() == KeyRecord.OWNED && mayEnd(meta);
     }
@@ -32,7 +32,7 @@ final class Collectable {
         return true;
     }
 
-    /** Its newest version is a tombstone or expires. */
+    /** Whether the newest version is a tombstone or has an expiry. */
     static boolean newest(RecordMeta meta) {
         SiblingMeta newest = null;
         for (SiblingMeta sibling : meta.siblings()) {
@@ -43,12 +43,12 @@ final class Collectable {
         return newest != null && (newest.tombstone() || newest.expiryMillis() != 0);
     }
 
-    /** All that it says lies at or below the watermark, and so do the expiries. */
+    /** Whether the record can be collected at this watermark. */
     static boolean at(RecordMeta meta, long watermark) {
         return !KeyRecord.isOfGroup(meta.generation()) && isOver(meta, watermark);
     }
 
-    /** Whoever decides on it: every replica knows that nothing is left of it. */
+    /** Whether every version is deleted or expired at or below the watermark, regardless of ownership. */
     static boolean isOver(RecordMeta meta, long watermark) {
         if (meta.greatestHlc() > watermark) {
             return false;

@@ -6,8 +6,8 @@ import io.kvcluster.node.version.Actor;
 import java.util.function.Consumer;
 
 /**
- * How one partition's copy begins, is doubted and ends: the store keeps the marks, and nothing is dropped before the copy is durably
- * suspect. On the partition's loop.
+ * Initializes, resets and drops one partition's replica. The store persists the markers, and no data is dropped before
+ * the replica is durably marked suspect. Confined to the partition's loop.
  */
 final class CopyLife {
     private final int partition;
@@ -21,7 +21,7 @@ final class CopyLife {
     private boolean emptying;
     private boolean emptied;
 
-    /** @param actor whose stamps this store gives */
+    /** @param actor this store's actor */
     CopyLife(StoredCopy copy, Actor actor, KeyChanges changes) {
         this.partition = copy.partition();
         this.store = copy.store();
@@ -32,17 +32,17 @@ final class CopyLife {
         this.changes = changes;
     }
 
-    /** Names what this replica holds: another number after a restart, and after it lost or dropped records. */
+    /** The data generation, which changes after a restart and whenever records are lost or dropped. */
     long number() {
         return (long) actor.incarnation() << Integer.SIZE | lives;
     }
 
-    /** It lost or dropped records: what it promised in exchanges under way does not hold. */
+    /** Starts a new data generation, which invalidates the promises of repair sessions in progress. */
     void next() {
         lives++;
     }
 
-    /** Emptied since this process began, and not copied whole since. */
+    /** Whether the replica was emptied since startup and is not fully restored yet. */
     boolean isEmptied() {
         return emptied;
     }
@@ -54,7 +54,7 @@ final class CopyLife {
         });
     }
 
-    /** Makes the partition suspect, then forgets all that it holds. False, and nothing happens, while it is being emptied already. */
+    /** Marks the partition suspect, then drops all of its records. Returns false if that is already in progress. */
     boolean empty(Runnable done) {
         if (emptying) {
             return false;
@@ -74,10 +74,10 @@ final class CopyLife {
     }
 
     /**
-     * Begins to copy the partition: it is suspect, then empty, then known to be a copy for the move, each durably before the next.
-     * Until the last nothing is taken.
+     * Prepares to receive the partition in a move. Marks it suspect, drops its records, and records the move's epoch,
+     * each durably before the next. No record is accepted until the last step.
      *
-     * @param done hears whether that is so; if not, it is to be tried again
+     * @param done receives false if the call must be retried
      */
     void beginCopy(long move, Consumer<Boolean> done) {
         store.distrust(
@@ -93,7 +93,11 @@ final class CopyLife {
                 }));
     }
 
-    /** Forgets what a store holds of a partition that it left. @param done as for {@link #beginCopy} */
+    /**
+     * Drops the records of a partition that this store has left.
+     *
+     * @param done as in {@link #beginCopy}
+     */
     void dropLeft(Consumer<Boolean> done) {
         drop(dropped -> {
             if (dropped && store.suspect(partition)) {

@@ -6,23 +6,23 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Keys of one partition whose bytes on the disk went bad, until another replica gave them. On the partition's loop. */
+/** The keys of one partition whose records are corrupt on disk and await repair. Confined to the partition's loop. */
 public final class CorruptKeys {
-    /** A page of reads can find more, which are then found again. */
+    /** Further corrupt keys are not recorded; a later read or scrub finds them again. */
     static final int MOST = 1_024;
 
     private final Set<Key> waiting = new LinkedHashSet<>();
-    /** Taken by a repair that has not ended. */
+    /** Keys whose repair is in progress. */
     private int taken;
 
-    /** Remembers one more, as long as there is room. */
+    /** Ignores the key if the set is full. */
     void add(Key key) {
         if (hasRoomFor(1)) {
             waiting.add(key);
         }
     }
 
-    /** One to write again, once; {@link #restored} or {@link #giveBack} follows. Null for none. */
+    /** Takes a key to repair, or returns null. The caller must follow with {@link #restored} or {@link #giveBack}. */
     public @Nullable Key take() {
         Iterator<Key> first = waiting.iterator();
         if (!first.hasNext()) {
@@ -34,18 +34,18 @@ public final class CorruptKeys {
         return key;
     }
 
-    /** One that was taken is written again. */
+    /** A taken key was repaired. */
     public void restored() {
         taken--;
     }
 
-    /** One that was taken could not be written again now. */
+    /** Returns a taken key whose repair failed. */
     public void giveBack(Key key) {
         taken--;
         add(key);
     }
 
-    /** The copy is dropped, and what was damaged with it. */
+    /** Called when the replica is dropped. */
     void clear() {
         waiting.clear();
     }
@@ -54,12 +54,11 @@ public final class CorruptKeys {
         return waiting.contains(key);
     }
 
-    /** So many more would be remembered. */
     public boolean hasRoomFor(int keys) {
         return size() + keys <= MOST;
     }
 
-    /** Known to be bad, and not yet written again. */
+    /** Includes keys whose repair is in progress. */
     public int size() {
         return waiting.size() + taken;
     }

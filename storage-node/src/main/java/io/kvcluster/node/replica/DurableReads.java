@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers questions to one partition's copy, from durable versions. The epoch is judged before, and versions on their way are waited for. */
+/**
+ * Reads durable records from one partition's replica. Callers have already checked the epoch and waited for pending
+ * writes.
+ */
 final class DurableReads {
     private static final Logger LOG = LoggerFactory.getLogger(DurableReads.class);
 
@@ -23,7 +26,7 @@ final class DurableReads {
     private final StampSource stamps;
     private final StoredRecords records;
     private final LargeReads largeReads;
-    /** The copy was begun since this process started, and has answered no question yet. */
+    /** The replica was initialized since startup and has not served a read yet. */
     private boolean answersFirst;
 
     DurableReads(StoredCopy copy, StampSource stamps, LargeReads largeReads) {
@@ -34,7 +37,7 @@ final class DurableReads {
         this.largeReads = largeReads;
     }
 
-    /** A copy for a move begins. Its first answer is logged, so that the log alone shows that none came before its proof. */
+    /** Logs the first read from a new replica, so that the log shows that it served none before it was complete. */
     void copyBegins() {
         answersFirst = true;
     }
@@ -71,7 +74,7 @@ final class DurableReads {
         }
     }
 
-    /** @param known digest of a record whose bytes are not wanted; 0: none */
+    /** @param known the digest of a record that the caller already has; 0 for none */
     void read(Key key, int fullLimit, long known, ReadListener listener) {
         if (cannotSay()) {
             listener.refused(Refusal.CANNOT_SAY);
@@ -80,7 +83,7 @@ final class DurableReads {
         }
     }
 
-    /** What the copy gets from the partition's group a little later. */
+    /** Returns a committed Raft record that is not stored yet. */
     void show(Held decided, int fullLimit, ReadListener listener) {
         RecordMeta meta = decided.meta();
         byte[] encoded = decided.encoded();
@@ -96,7 +99,7 @@ final class DurableReads {
         found(key, Integer.MAX_VALUE, 0, () -> readAnyway(key, listener), listener);
     }
 
-    /** @param again when the record was replaced, or moved by compaction, between the question to the index and the read */
+    /** @param again runs if the record was replaced or compacted between the index lookup and the read */
     private void found(Key key, int fullLimit, long known, Runnable again, ReadListener listener) {
         switch (store.lookup(partition, key)) {
             case Lookup.Absent _ -> listener.held(Held.NOTHING);
@@ -164,7 +167,7 @@ final class DurableReads {
         }
     }
 
-    /** Runs {@code then} when this store's HLC is, and stays, past each expiry in it that has been reached. */
+    /** Runs {@code then} once this store's HLC is durably past every expiry in the record that has been reached. */
     void pastExpiry(RecordMeta meta, Runnable then) {
         long expired = meta.expiredBy(Hlc.millis(stamps.now()));
         if (expired == 0) {

@@ -7,26 +7,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges under which ring a replica may act (ADR 2). The rule: a message is refused when its epoch is
- * older than the last change of the partition, when it arrives and once more when its write is durable. A message newer
- * than this node's ring waits outside, until the ring is here (room coordinator). Not final: tests take the rule away.
+ * Checks whether a replica may act on a message (ADR 2). A message is refused if its epoch is older than the
+ * partition's last change. The check runs on arrival, and again when the write is durable. A message with a newer epoch
+ * than this node's ring waits in the peer layer until that ring arrives.
  */
 public class EpochGate {
     private final Supplier<@Nullable Ring> rings;
     private final String storeId;
 
-    /** What this store holds by the ring that was asked last. Any thread. */
+    /** Caches the partitions that this store holds in the most recently used ring. */
     private volatile @Nullable Holding holding;
 
     private record Holding(Ring ring, BitSet partitions) {}
 
-    /** @param rings the ring in use, null before the first; read on any thread */
+    /** @param rings supplies the current ring, or null before the first; called on any thread */
     public EpochGate(Supplier<@Nullable Ring> rings, String storeId) {
         this.rings = rings;
         this.storeId = storeId;
     }
 
-    /** Null: go on. */
+    /** Returns null if the replica may proceed. */
     public @Nullable Refusal judge(int partition, long epoch) {
         Ring ring = rings.get();
         if (ring == null) {
@@ -38,8 +38,8 @@ public class EpochGate {
         return holds(ring, partition) ? null : Refusal.NOT_A_REPLICA;
     }
 
-    /** Every message and every write asks this. */
-    @SuppressWarnings("ReferenceEquality") // an equal ring that is another object is only looked at again
+    /** Runs for every message and every write. */
+    @SuppressWarnings("ReferenceEquality") // a false mismatch only rebuilds the cache
     private boolean holds(Ring ring, int partition) {
         Holding known = holding;
         if (known == null || known.ring != ring) {
@@ -51,19 +51,19 @@ public class EpochGate {
         return known.partitions.get(partition);
     }
 
-    /** No quorum writes the partition: all goes through the leader of its group. */
+    /** Whether all writes of the partition go through its Raft leader. */
     boolean isWrittenByLeader(int partition) {
         Ring ring = rings.get();
         return ring != null && ring.isWrittenByLeader(partition);
     }
 
-    /** As {@link Ring#copies}, of this store. */
+    /** {@link Ring#copies} for this store. */
     boolean copies(int partition) {
         Ring ring = rings.get();
         return ring != null && ring.copies(partition, storeId);
     }
 
-    /** The move by which this store joins the partition, by its copyEpoch; 0 when it does not join. */
+    /** The copy epoch of the move by which this store joins the partition; 0 if it is not joining. */
     long joins(int partition) {
         Ring ring = rings.get();
         return ring != null && ring.joins(partition, storeId) ? ring.copyEpoch(partition) : 0;

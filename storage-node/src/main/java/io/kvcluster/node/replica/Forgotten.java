@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keys of which this actor gave up a version that it stamped itself, and the greatest such dot (ADR 18). The context of its next
- * stamp on the key would cover that dot wherever it still is, a hint for instance; so it stamps nothing there until another replica gives
- * the dot back, or until its next life, which is another actor.
+ * Keys for which this actor lost one of its own versions, with the highest lost dot (ADR 18). The context of its next
+ * write would cover that dot and so delete any surviving copy, such as a hint. The actor therefore coordinates no write
+ * of the key until another replica returns the dot, or until a restart creates a new actor.
  */
 final class Forgotten {
     static final int MAX_KEYS = 1_024;
@@ -31,7 +31,7 @@ final class Forgotten {
         return keys.size() >= MAX_KEYS;
     }
 
-    /** True when some of it is of this actor. */
+    /** Returns true if the key has a lost dot of this actor. */
     boolean add(Key key, List<Dot> lost) {
         for (Dot dot : lost) {
             if (dot.actor().equals(self)) {
@@ -41,12 +41,12 @@ final class Forgotten {
         return keys.containsKey(key);
     }
 
-    /** What was to be given up is not. */
+    /** Undoes {@link #add} after the write that would have discarded the version failed. */
     void remove(Key key) {
         keys.remove(key);
     }
 
-    /** A record of the key is durable. */
+    /** Called when a record of the key becomes durable. */
     void seen(Key key, Context context) {
         Dot lost = keys.get(key);
         if (lost != null && context.covers(lost)) {

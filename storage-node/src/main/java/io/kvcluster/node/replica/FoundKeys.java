@@ -10,9 +10,9 @@ import io.kvcluster.node.version.RecordMeta;
 import java.util.List;
 import java.util.Optional;
 
-/** A page of what a partition's copy knows of its keys, from the index alone, or why there is none. */
+/** A page of a partition's keys with their versions, read from the index, or a refusal. */
 public sealed interface FoundKeys {
-    /** @param last no key follows */
+    /** @param last whether this is the last page */
     record Page(List<Found> keys, boolean last) implements FoundKeys {
         public Page {
             keys = List.copyOf(keys);
@@ -22,10 +22,8 @@ public sealed interface FoundKeys {
     record Refused(Refusal why) implements FoundKeys {}
 
     /**
-     * One key.
-     *
-     * @param greatest of its dots: a replica with a greater one knows better
-     * @param live it has a value that is neither deleted nor expired
+     * @param greatest the key's highest dot; a replica with a higher one has newer data
+     * @param live whether the key has a value that is neither deleted nor expired
      */
     record Found(Key key, Dot greatest, boolean live) {}
 

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One partition's copy as the partition's Raft group uses it: it takes keys over, and applies what the group decided. On the partition's loop. */
+/**
+ * A partition's replica as the state machine of its Raft group: fences keys, builds the records of new entries, and
+ * stores committed ones. Confined to the partition's loop.
+ */
 public final class GroupSide {
     private final StoredCopy copy;
     private final PartitionGate gate;
@@ -31,10 +34,10 @@ public final class GroupSide {
     private final KeyScans scans;
     private final LateWrites lateWrites;
     private Ahead ahead = Ahead.NOTHING;
-    /** Keys that a leader here takes over, each with who does. */
+    /** Keys that a local leader is promoting, each with its promotion. */
     private final Map<Key, Object> held = new HashMap<>();
 
-    /** What the group's log has, and the copy not yet. */
+    /** The Raft entries whose records are not stored yet. */
     public interface Ahead {
         Ahead NOTHING = new Ahead() {
             @Override
@@ -51,20 +54,20 @@ public final class GroupSide {
             public void each(BiConsumer<Key, RecordMeta> record) {}
         };
 
-        /** An entry of the key, be it committed or not. */
+        /** Whether the key has such an entry, committed or not. */
         boolean has(Key key);
 
-        /** The key's latest record that is committed and durable here; null when the copy has it. */
+        /** The key's latest applied record; null if it is already stored. */
         @Nullable Held committed(Key key);
 
-        /** Every record that the copy does not have durably yet, committed or not. */
+        /** Visits every record that is not stored yet, committed or not. */
         void each(BiConsumer<Key, RecordMeta> record);
     }
 
     /**
-     * Keys that the group decides on and could give back.
+     * A page of Raft-owned keys that can be released.
      *
-     * @param next where to go on; empty at the end
+     * @param next where to continue; empty at the end
      */
     public record Releasable(List<Key> keys, Optional<Key> next) {
         public Releasable {
@@ -92,32 +95,32 @@ public final class GroupSide {
         this.reads = reads;
     }
 
-    /** Null: the ring in use lets this store hold the partition, and what it takes stays. */
+    /** Returns null if this store may hold the partition and accept its records under the current ring. */
     public @Nullable Refusal judge(long epoch) {
         return gate.judge(epoch);
     }
 
-    /** The copy may lack anything that it held. */
+    /** Whether the replica may have lost any of its records. */
     public boolean suspect() {
         return copy.store().suspect(copy.partition());
     }
 
-    /** As {@link io.kvcluster.node.storage.RecordStore#damaged}. */
+    /** See {@link io.kvcluster.node.storage.RecordStore#damaged}. */
     public boolean damaged() {
         return copy.store().damaged(copy.partition());
     }
 
-    /** Names what is held: another number after a restart, and after records were lost or dropped. */
+    /** The data generation, which changes after a restart and whenever records are lost or dropped. */
     public long life() {
         return life.number();
     }
 
-    /** The move for which this store last began to copy the partition; 0 for none. */
+    /** The copy epoch of the last move in which this store started to receive the partition; 0 for none. */
     public long copyBegun() {
         return copy.store().copyBegun(copy.partition());
     }
 
-    /** What the index says of the key, without values; null while it cannot say. */
+    /** The key's metadata from the index; null while the index is unavailable. */
     public @Nullable Held known(Key key) {
         return switch (copy.store().lookup(copy.partition(), key)) {
             case Lookup.Absent _ -> Held.NOTHING;
@@ -129,7 +132,7 @@ public final class GroupSide {
         };
     }
 
-    /** What a read here answers, without values; null for nothing. */
+    /** The metadata that a local read would return; null for none. */
     public @Nullable RecordMeta shown(Key key) {
         Held held = committed(key);
         if (held == null) {
@@ -138,7 +141,7 @@ public final class GroupSide {
         return held == null ? null : held.meta();
     }
 
-    /** What is durably held, with its values. */
+    /** Reads the durable record with its values. */
     public void read(Key key, ReadListener listener) {
         changes.whenDurable(key, () -> reads.read(key, Integer.MAX_VALUE, 0, listener));
     }
@@ -160,11 +163,13 @@ public final class GroupSide {
         return versions;
     }
 
-    // --- a key is taken over
+    // --- key promotion
 
     /**
-     * This replica takes nothing of a quorum for the key until {@link #letGo}. No fence: a restart ends it. <b>Must</b>: what this store stamps for a
-     * quorum while a leader here takes the key over, the leader's own stamps would cover, as if it had been taken over too.
+     * Refuses quorum writes of the key until {@link #letGo}. Unlike a fence, this does not survive a restart.
+     *
+     * <p><b>Must</b>: this store coordinates no quorum write of a key that its own leader is promoting. The leader's
+     * later timestamps would cover that write as if the promotion had included it.
      */
     public void hold(Key key, Object owner) {
         held.put(key, owner);
@@ -175,9 +180,9 @@ public final class GroupSide {
     }
 
     /**
-     * From the answer on this replica takes nothing of a quorum for the key: durably, and behind all that is on its way to the disk.
+     * Durably fences the key, after all pending writes, so that this replica refuses further quorum writes.
      *
-     * @param listener hears what is held; of a key that the group owns already, the owned record
+     * @param listener receives the current record; for a key that the group already owns, the Raft-owned record
      */
     public void fence(Key key, long epoch, ReadListener listener) {
         changes.changeLater(
@@ -187,7 +192,7 @@ public final class GroupSide {
                             @Override
                             public void durable() {
                                 if (gate.copies()) {
-                                    // What is missing here the replicas of before hold, whose quorums are fenced too.
+                                    // The source replicas hold any missing data, and their quorums are fenced too.
                                     changes.whenDurable(key, () -> reads.readAnyway(key, listener));
                                 } else {
                                     read(key, listener);
@@ -202,7 +207,10 @@ public final class GroupSide {
                         .with(SpacePriority.REPLACEMENT));
     }
 
-    /** One that the group gave back is fenced once that is settled here: what the log repeats after a restart would end the fence. */
+    /**
+     * A released key is fenced only after its release is stored. Otherwise log replay after a restart would remove the
+     * fence.
+     */
     private Decision fenced(Key key, @Nullable RecordMeta meta, @Nullable KeyRecord full) {
         boolean released = meta != null && meta.generation() == KeyRecord.RELEASED && !ahead.has(key);
         if (!released && !Ownership.isOfQuorums(meta)) {
@@ -215,20 +223,20 @@ public final class GroupSide {
         return new Decision.Append(fenced, RecordCodec.encode(fenced));
     }
 
-    /** Keys that are fenced here and not owned yet. Each of them waits for a leader that ends that. */
+    /** Keys that are fenced but not yet Raft-owned. Each needs a leader to complete its promotion. */
     public List<Key> fenced() {
         return copy.tree().fenced();
     }
 
-    /** The group goes on here. */
+    /** Attaches the entries of a newly opened Raft replica. */
     public void follow(Ahead log) {
         ahead = log;
         held.clear();
     }
 
     /**
-     * The smallest stamp up to {@code wanted} that only the log has: no promise may cover it, since exchanges compare copies. What the group took
-     * over as it was is in the copies already.
+     * The lowest timestamp up to {@code wanted} that exists only in the Raft log. No promise may cover it, because
+     * repair compares stored records. A record that was promoted unchanged is already stored.
      */
     long oldestAhead(long wanted) {
         long[] oldest = {Long.MAX_VALUE};
@@ -245,19 +253,19 @@ public final class GroupSide {
         return oldest[0];
     }
 
-    // --- deleted keys are given back
+    // --- key release
 
-    /** Deleted keys, and keys that expire, which the group decides on; 0 until that is known. */
+    /** The number of Raft-owned keys that are deleted or have an expiry; 0 until the Merkle tree is built. */
     public long releasable() {
         return copy.tree().releasable();
     }
 
-    /** Those of which every replica knows, among up to {@code rows} keys. */
+    /** Scans up to {@code rows} keys for those whose deletion is below the watermark. */
     public Releasable releasable(Optional<Key> after, int rows) {
         return scans.releasable(after, rows);
     }
 
-    /** As of {@link RepairSide#repairedUpTo}. */
+    /** See {@link RepairSide#repairedUpTo}. */
     public long repairedUpTo() {
         return copy.store().repairedUpTo(copy.partition());
     }
@@ -270,7 +278,9 @@ public final class GroupSide {
         return hasEntry(key) || held.containsKey(key);
     }
 
-    /** As {@link Ahead#committed}; null also when another replica gave the copy a later one: what is shown here does not go back. */
+    /**
+     * Like {@link Ahead#committed}, but also null if repair has stored a later record, so that reads never go backward.
+     */
     @Nullable Held committed(Key key) {
         Held decided = ahead.committed(key);
         if (decided == null) {
@@ -287,18 +297,18 @@ public final class GroupSide {
                 && held.greatestHlc() > decided.greatestHlc();
     }
 
-    // --- what the group decides
+    // --- Raft writes
 
-    /** Runs {@code then}, usually at once, when a stamp greater than {@code floor} may be given. */
+    /** Runs {@code then}, usually immediately, once a timestamp above {@code floor} is reserved. */
     public void whenStampsAreReady(long floor, Runnable then) {
         stamps.whenReady(floor, then);
     }
 
     /**
-     * The owned record that a write makes of the present one; empty while no stamp may be given.
+     * Builds the Raft-owned record that results from a write. Returns empty while no timestamp is available.
      *
-     * @param current null for none
-     * @param value null deletes
+     * @param current null for an absent key
+     * @param value null for a delete
      */
     public Optional<KeyRecord> written(@Nullable RecordMeta current, byte @Nullable [] value, Expiry expiry) {
         Context before = current == null ? Context.EMPTY : current.context();
@@ -317,7 +327,7 @@ public final class GroupSide {
                 JudgedWrite.unjudged(gate, listener).with(SpacePriority.REPLACEMENT));
     }
 
-    /** The time of this node's HLC. */
+    /** The node's current HLC time. */
     public long now() {
         return stamps.now();
     }

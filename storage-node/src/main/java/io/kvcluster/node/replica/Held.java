@@ -4,15 +4,15 @@ import io.kvcluster.node.version.RecordMeta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica durably holds for a key at the moment of its answer.
+ * The result of a replica read.
  *
- * @param meta dots, flags and context; null when the key is unknown here
- * @param encoded the whole record as stored; null when the key is unknown or when only the digest was wanted
+ * @param meta dots, flags and context; null if the key is absent
+ * @param encoded the stored record; null if the key is absent or only the digest was requested
  */
 public record Held(@Nullable RecordMeta meta, byte @Nullable [] encoded) {
     static final Held NOTHING = new Held(null, null);
 
-    /** Equal digests: the same versions. 0 stands for nothing held. */
+    /** Equal digests mean equal versions. 0 means that the key is absent. */
     public long digest() {
         return meta == null ? 0 : meta.digest();
     }

@@ -6,8 +6,8 @@ import io.kvcluster.node.version.KeyRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write on its way into one partition's copy. The epoch is judged again when the record is durable, before it is acknowledged
- * ({@code ackFence} in docs/models).
+ * A write to one partition's replica. The epoch is checked again after the record is durable and before it is
+ * acknowledged ({@code ackFence} in the TLA+ models).
  */
 class JudgedWrite implements WriteListener {
     private final PartitionGate gate;
@@ -15,7 +15,7 @@ class JudgedWrite implements WriteListener {
     private final WriteListener listener;
     private SpacePriority priority = SpacePriority.NORMAL;
 
-    /** Also follows the stamp; null for what was stamped elsewhere. */
+    /** Null unless this node assigns the write's timestamp. */
     private final @Nullable StampListener stamp;
 
     JudgedWrite(PartitionGate gate, long epoch, WriteListener listener) {
@@ -33,7 +33,7 @@ class JudgedWrite implements WriteListener {
         return new JudgedWrite(gate, epoch, listener, listener);
     }
 
-    /** A write into a copy that this store is to give up: no acknowledgement follows, so no ring is asked. */
+    /** A write that no quorum counts, so its epoch is not checked. */
     static JudgedWrite unjudged(PartitionGate gate, WriteListener listener) {
         return new JudgedWrite(gate, 0, listener) {
             @Override
@@ -53,12 +53,12 @@ class JudgedWrite implements WriteListener {
         return priority;
     }
 
-    /** Null: the ring in use lets this store take it. */
+    /** Returns null if this store may accept the write under the current ring. */
     @Nullable Refusal judge() {
         return gate.judge(epoch);
     }
 
-    /** Others hear of the record before it is durable here. */
+    /** If true, the record is sent to other replicas before it is durable here. */
     boolean isStampedHere() {
         return stamp != null;
     }

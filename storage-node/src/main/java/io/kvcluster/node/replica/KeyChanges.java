@@ -16,14 +16,18 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out every {@link Change} of one partition's keys, and knows what is on its way to the disk. On the partition's loop.
+ * Executes every {@link Change} to one partition's keys and tracks the writes in flight. Confined to the partition's
+ * loop.
  *
- * <p>A key with a version on its way is <em>pending</em>: changes merge with the newest pending version, which is in memory; questions
- * and reads wait until the version that was newest when they came is durable. A change that needs values from the disk (siblings that
- * survive) makes the key <em>loading</em>: what comes meanwhile queues behind it.
+ * <p>A key with a write in flight is <em>pending</em>. Further changes merge with the newest pending version in memory,
+ * and reads wait until the version that was newest at their arrival is durable. A key is <em>loading</em> while a
+ * change reads surviving siblings from disk; later changes queue behind it.
  */
 final class KeyChanges {
-    /** Only what is in the log's queue when the disk becomes full can be owed; more means that space comes and goes. */
+    /**
+     * Only writes that are queued when the disk fills up can fail this way, so a higher count means that the disk fills
+     * repeatedly.
+     */
     static final int MAX_OWED = 1_024;
 
     private final int partition;
@@ -36,14 +40,13 @@ final class KeyChanges {
     private final BiConsumer<RecordMeta, RecordMeta> replaced;
     private final Map<Key, PendingKey> pending = new HashMap<>();
     /**
-     * Keys with a version that was stamped here and sent, and that this disk then refused. Others may hold it, so the contexts of
-     * later stamps, which cover it, must come with it (the rule: a context never covers a dot that its holder has not seen on the
-     * key). Not shown to anybody; every later change of the key is made on top of it, and the first that is durable ends it. A new
-     * life of the process has a new actor, whose contexts do not cover it.
+     * Keys with a version that this node sent to other replicas but then failed to write itself. A context must never
+     * cover a dot that its record has not seen, so every later change of the key builds on that version, until one is
+     * durable. Reads do not see it. A restart creates a new actor, whose contexts do not cover it.
      */
     private final Map<Key, Owed> owed = new HashMap<>();
 
-    /** @param oldest the smallest stamp in it that is not durable here */
+    /** @param oldest the lowest timestamp in the record that is not durable here */
     private record Owed(KeyRecord record, long oldest) {}
 
     /**
@@ -66,7 +69,10 @@ final class KeyChanges {
         this.showsDurableOnly = showsDurableOnly;
     }
 
-    /** As {@link #change}, after a wait in which the ring may have changed: a store that gave the partition up must not even append to it. */
+    /**
+     * Like {@link #change}, but checks the epoch first. Use it after any wait, because a store that has left the
+     * partition must not append to it.
+     */
     void changeLater(Key key, Change change, JudgedWrite write) {
         Refusal refusal = write.judge();
         if (refusal == null) {
@@ -76,7 +82,7 @@ final class KeyChanges {
         }
     }
 
-    /** The write was judged just now. */
+    /** The caller has just checked the epoch. */
     void change(Key key, Change change, JudgedWrite write) {
         PendingKey before = pending.get(key);
         if (before != null && before.loading) {
@@ -113,7 +119,10 @@ final class KeyChanges {
         }
     }
 
-    /** What is owed is not durable here, so being covered by it is no reason to acknowledge: it is appended once more. */
+    /**
+     * The unwritten version is not durable here, so a change that it covers cannot be acknowledged until it is appended
+     * again.
+     */
     private static Decision onTopOf(Owed owed, Change change) {
         KeyRecord record = owed.record();
         Decision decision = change.decide(record.meta(), record);
@@ -143,7 +152,7 @@ final class KeyChanges {
             }
             case Decision.NeedsValues _ -> {
                 if (found == null) {
-                    throw new IllegalStateException("values asked for that are already there");
+                    throw new IllegalStateException("the change requested values that are already loaded");
                 }
                 load(key, found, change, write);
             }
@@ -165,7 +174,7 @@ final class KeyChanges {
         state.last = ticket;
         ticket.stamped = write.isStampedHere();
         pending.put(key, state);
-        // a refusal at once (queue full) must leave the key as it was: nothing of this change is on its way
+        // A synchronous refusal, such as a full queue, must leave the key unchanged.
         ticket.entering = true;
         store.append(
                 partition,
@@ -209,7 +218,7 @@ final class KeyChanges {
         }
     }
 
-    /** The ticket's version is durable, or never will be by itself; later ones of the key may still be pending. */
+    /** Completes one append, durable or failed. Later appends of the key may still be pending. */
     private void settled(Key key, PendingKey state, Ticket ticket, @Nullable Refusal refusal) {
         state.onTheWay.remove(ticket);
         state.owing |= refusal != null && ticket.stamped;
@@ -232,7 +241,7 @@ final class KeyChanges {
         ticket.ended(refusal);
     }
 
-    /** The smallest stamp of a sibling that {@code before} does not have. */
+    /** The lowest timestamp among the siblings that are not in {@code before}. */
     private static long oldestNew(@Nullable RecordMeta before, RecordMeta after) {
         long oldest = Long.MAX_VALUE;
         for (SiblingMeta sibling : after.siblings()) {
@@ -270,9 +279,9 @@ final class KeyChanges {
         });
     }
 
-    // --- what is on its way
+    // --- pending writes
 
-    /** Runs the question when the version that is the key's newest now is durable. */
+    /** Runs the read once the key's currently newest version is durable. */
     void whenDurable(Key key, Runnable question) {
         PendingKey state = pending.get(key);
         if (state == null || state.loading || !showsDurableOnly) {
@@ -290,7 +299,7 @@ final class KeyChanges {
         return pending.size();
     }
 
-    /** The smallest stamp that is on its way to the disk, or refused by it; {@code Long.MAX_VALUE} for none. */
+    /** The lowest timestamp whose write is in flight or has failed; {@code Long.MAX_VALUE} for none. */
     long oldestPending() {
         long oldest = owed.values().stream().mapToLong(Owed::oldest).min().orElse(Long.MAX_VALUE);
         for (PendingKey state : pending.values()) {
@@ -301,12 +310,12 @@ final class KeyChanges {
         return oldest;
     }
 
-    /** One more key may become owed by a stamp. */
+    /** Whether a failed write of this key could still be tracked. */
     boolean mayOwe(Key key) {
         return owed.size() < MAX_OWED || owed.containsKey(key);
     }
 
-    /** The partition was emptied: what it owed comes with the copy if any other replica has it. */
+    /** Called when the partition is emptied. Repair restores any such version that another replica has. */
     void forgetOwed() {
         owed.clear();
     }

@@ -14,7 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** Walks over the keys of one partition's copy, a slice at a time: to list them for an exchange, or to forget tombstones. */
+/** Scans one partition's keys in pages, to list them for repair or to collect tombstones. */
 final class KeyScans {
     private static final int ENTRY_OVERHEAD_BYTES = 40;
 
@@ -30,14 +30,14 @@ final class KeyScans {
         return copy.store().scan(copy.partition(), after, rows);
     }
 
-    /** Nothing is held or on its way to the disk; false also while the index cannot tell. */
+    /** Whether the partition has no stored or pending record. False while the index is unavailable. */
     boolean isEmpty() {
         return changes.pendingKeys() == 0
                 && scan(Optional.empty(), 1) instanceof Scan.Page page
                 && page.rows().isEmpty();
     }
 
-    /** As {@link RepairSide#list}. */
+    /** See {@link RepairSide#list}. */
     Listing list(Optional<Key> after, Nodes nodes, int rows, int bytes, long collectedUpTo) {
         return switch (scan(after, rows)) {
             case Scan.CannotSay _ -> new Listing.CannotSay();
@@ -65,7 +65,7 @@ final class KeyScans {
         };
     }
 
-    /** All keys, also without a tree. */
+    /** Lists all keys. Does not need the Merkle tree. */
     Listing listAll(Optional<Key> after, int rows) {
         return switch (scan(after, rows)) {
             case Scan.CannotSay _ -> new Listing.CannotSay();
@@ -83,7 +83,7 @@ final class KeyScans {
         };
     }
 
-    /** Where to go on after the page, which has rows. */
+    /** Where to continue after a non-empty page. */
     private static Optional<Key> next(Scan.Page page) {
         return page.last()
                 ? Optional.empty()
@@ -99,7 +99,7 @@ final class KeyScans {
                 row.at().length());
     }
 
-    /** Keys of the partition's group of which every replica knows that nothing is left. */
+    /** Finds Raft-owned keys whose deletion is below the watermark. */
     GroupSide.Releasable releasable(Optional<Key> after, int rows) {
         long watermark = copy.store().repairedUpTo(copy.partition());
         List<Key> keys = new ArrayList<>();

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Lets few large records be on their way from the disk to one loop at a time; the others wait here, where they take no memory. The
- * threads that read are faster than the loop, and what waits before it would fill a small heap. Owned by the loop.
+ * Limits the bytes of large reads in flight for one loop. Reader threads are faster than the loop, so their results
+ * would otherwise fill a small heap. Confined to its loop.
  */
 final class LargeReads {
     private static final int LARGE = 64 * 1024;
@@ -17,7 +17,7 @@ final class LargeReads {
     private long underWay;
     private boolean starting;
 
-    /** Runs {@code read}, now or later; {@link #ended} must follow with the same bytes. */
+    /** Runs {@code read} now or later. The caller must follow with {@link #ended} and the same size. */
     void start(long bytes, Runnable read) {
         if (bytes <= LARGE) {
             read.run();
@@ -34,7 +34,7 @@ final class LargeReads {
         }
     }
 
-    /** A read may end before it returns. */
+    /** Guards against recursion, because a read may complete synchronously. */
     private void startNext() {
         if (starting) {
             return;

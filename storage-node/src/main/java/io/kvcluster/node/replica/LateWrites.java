@@ -13,9 +13,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of a change whose stamp lies at or below what this replica promised, or below the watermark (ADR 17). Below the
- * <b>watermark</b> (durable) every replica exchanged with every other one: what arrives there and is not held was covered by something
- * that may be collected by now, and is dropped as covered. Not in a suspect partition: there it is what is being restored.
+ * Handles changes whose timestamps are at or below this replica's promise or the watermark (ADR 17).
+ *
+ * <p>Below the durable <b>watermark</b>, all replicas have repaired with each other. An unknown version from that range
+ * was superseded by a tombstone that may already be collected, so it is dropped. A suspect partition accepts such
+ * versions, because it is being restored.
  */
 final class LateWrites {
     private final int partition;
@@ -30,7 +32,10 @@ final class LateWrites {
         this.events = events;
     }
 
-    /** A client's write that was stamped elsewhere: refused at or below the promise unless what is held covers it. */
+    /**
+     * A client's write from another coordinator. It is refused at or below the promise unless the current record covers
+     * it.
+     */
     Change ofClient(KeyRecord incoming, Change change) {
         return incoming.greatestHlc() > promises.upTo()
                 ? change
@@ -46,7 +51,7 @@ final class LateWrites {
                 };
     }
 
-    /** What another replica holds: versions at or below the watermark that are not held here are covered already. */
+    /** A record from repair. Unknown versions at or below the watermark are dropped. */
     Change ofRepair(KeyRecord incoming, Function<KeyRecord, Change> merge) {
         return (meta, full) -> {
             long watermark = store.suspect(partition) ? 0 : store.repairedUpTo(partition);
@@ -58,8 +63,9 @@ final class LateWrites {
     }
 
     /**
-     * What a group decided. It may come again, from the group's log or from a store that was away, when it was given back and collected since: below
-     * the watermark, to a key that quorums decide on without having seen it.
+     * A record written by the Raft group. Log replay or a returning store can deliver it again after the key was
+     * released and collected. It is dropped if it is below the watermark and the key is now leaderless and has not seen
+     * it.
      */
     Change ofGroup(KeyRecord incoming, Change merge) {
         return (meta, full) -> {
@@ -70,8 +76,9 @@ final class LateWrites {
     }
 
     /**
-     * The same from a store that was given up. The group went on with all that it had decided, so whoever holds nothing of the group lacks nothing: the
-     * key may have been given back, collected and written again without that store. Not even a context tells, which covers all earlier stamps of an actor.
+     * A Raft record from a replaced member. The group kept all committed writes, so a replica without a Raft record of
+     * the key is not missing one: the key may have been released, collected and rewritten since. The context cannot
+     * decide this, because it covers all earlier timestamps of an actor.
      */
     Change ofGroupGivenUp(KeyRecord incoming, Change merge) {
         return (meta, full) -> {
@@ -81,9 +88,10 @@ final class LateWrites {
     }
 
     /**
-     * What a store holds that was given up, and that the replicas exchanged without. No watermark exceeds what this replica promised: above
-     * that the record is taken like any other. Otherwise another's watermark may cover a version of it already, and would drop it: it counts
-     * as deleted here too. It is dropped whole, so that no context is left behind that says what it replaced, or that it was replaced.
+     * A record from a replaced member, which the remaining replicas no longer include in their watermark. No watermark
+     * exceeds this replica's promise, so a newer record merges normally. An older one may already be below another
+     * replica's watermark and counts as deleted here too. It is dropped completely, so that its context supersedes
+     * nothing.
      */
     Change ofGivenUp(KeyRecord incoming, Function<KeyRecord, Change> merge) {
         Change change = ofRepair(incoming, merge);
@@ -92,7 +100,7 @@ final class LateWrites {
                 : change.decide(meta, full);
     }
 
-    /** The smallest stamp of a version that is neither held nor known to be replaced. */
+    /** The lowest timestamp among the incoming versions that the current context does not cover. */
     private static long oldestUnknown(KeyRecord incoming, @Nullable RecordMeta held) {
         long oldest = Long.MAX_VALUE;
         for (Sibling sibling : incoming.siblings()) {
@@ -105,7 +113,7 @@ final class LateWrites {
 
     private static boolean isSeen(KeyRecord incoming, @Nullable RecordMeta held) {
         if (incoming.siblings().isEmpty()) {
-            return held == null || held.siblings().isEmpty(); // groups took over keys without a stamp once
+            return held == null || held.siblings().isEmpty(); // older releases promoted absent keys without a timestamp
         }
         return held != null
                 && held.context().covers(incoming.siblings().getFirst().dot());

@@ -8,9 +8,9 @@ import io.kvcluster.node.storage.index.Row;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A page of a partition's keys, or why there is none. */
+/** A page of a partition's keys, or a refusal. */
 public sealed interface ListedKeys {
-    /** @param last no key follows */
+    /** @param last whether this is the last page */
     record Page(List<Key> keys, boolean last) implements ListedKeys {
         public Page {
             keys = List.copyOf(keys);
@@ -19,7 +19,7 @@ public sealed interface ListedKeys {
 
     record Refused(Refusal why) implements ListedKeys {}
 
-    /** Cut where the keys' bytes reach the bound; one key is always there. */
+    /** Truncates the page at the byte limit, but keeps at least one key. */
     static Page of(RecordStore.Scan.Page page) {
         List<Key> keys = new ArrayList<>(page.rows().size());
         long bytes = 0;

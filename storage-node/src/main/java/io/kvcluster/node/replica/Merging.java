@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What arriving records and clients' writes make of what a replica holds, under the conflict policy in force. */
+/** Builds the changes that merge incoming records and client writes under the current conflict policy. */
 public final class Merging {
     private final Supplier<ConflictPolicy> policies;
     private final StampSource stamps;
@@ -29,7 +29,7 @@ public final class Merging {
         this.events = events;
     }
 
-    /** Not under last-writer-wins, where a later stamp replaces what was before it, also what was never held here. */
+    /** False under last-writer-wins, where a later timestamp replaces even versions that this replica never saw. */
     boolean keepsWhatIsUnseen() {
         return !policies.get().equals(ConflictPolicy.LAST_WRITER_WINS);
     }
@@ -38,7 +38,7 @@ public final class Merging {
         return policies.get().merge(one, other).record();
     }
 
-    /** @param encoded of the incoming record, used again when it is stored as it came */
+    /** @param encoded the incoming record's bytes, reused if it is stored unchanged */
     Change ofIncoming(KeyRecord incoming, byte[] encoded) {
         return (meta, full) -> {
             if (meta == null) {
@@ -59,7 +59,7 @@ public final class Merging {
         };
     }
 
-    /** As {@link #ofIncoming}, of what is left of the record. */
+    /** Like {@link #ofIncoming}, for the part of the record that remains after filtering. */
     Function<KeyRecord, Change> ofRest(KeyRecord incoming, byte[] encoded) {
         return rest -> ofIncoming(
                 rest, rest.siblings().size() == incoming.siblings().size() ? encoded : RecordCodec.encode(rest));
@@ -88,7 +88,7 @@ public final class Merging {
 
     Change ofClient(ClientWrite write) {
         return (meta, full) -> {
-            // once: another ring may bring another policy at any moment, and half of each would lose siblings
+            // Read once: a new ring can change the policy at any time, and mixing two policies would lose siblings.
             ConflictPolicy policy = policies.get();
             KeyRecord current = current(policy, meta, full, write);
             if (current == null) {
@@ -121,14 +121,14 @@ public final class Merging {
     }
 
     /**
-     * Under last-writer-wins a write replaces all that was before it, also what this store never held: so that it stays replaced
-     * when the policy becomes another that keeps siblings.
+     * Under last-writer-wins a write supersedes all earlier versions, including those found by the version query.
+     * Recording them keeps them superseded if the policy later changes to one with siblings.
      */
     private static Context seen(ConflictPolicy policy, ClientWrite write) {
         return policy.equals(ConflictPolicy.LAST_WRITER_WINS) ? write.context().merge(write.found()) : write.context();
     }
 
-    /** @param value null deletes */
+    /** @param value null for a delete */
     Sibling sibling(byte @Nullable [] value, Expiry expiry, Dot dot) {
         if (value == null) {
             return Sibling.tombstone(dot);
@@ -139,7 +139,9 @@ public final class Merging {
                 : Sibling.expiring(dot, value, expiry.from(Hlc.millis(Math.max(dot.hlc(), stamps.now()))));
     }
 
-    /** What is held, without values when no value of it can survive the write; null when values are needed and not there. */
+    /**
+     * The current record, without values if none survives the write. Returns null if values are needed but not loaded.
+     */
     private static @Nullable KeyRecord current(
             ConflictPolicy policy, @Nullable RecordMeta meta, @Nullable KeyRecord full, ClientWrite write) {
         if (full != null) {

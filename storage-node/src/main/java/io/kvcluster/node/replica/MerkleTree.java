@@ -1,9 +1,9 @@
 package io.kvcluster.node.replica;
 
 /**
- * Sums over what a replica durably holds of one partition. A leaf is the sum of {@code hash(key, digest)} over its keys, an inner
- * node the sum of its sixteen children, all modulo 2^64: no order, so a change is one addition a level and allocates nothing.
- * Equal sums mean equal contents but for a chance of 2^-64. One owner.
+ * A Merkle tree over one partition's durable records. A leaf is the sum of {@code hash(key, digest)} over its keys, and
+ * an inner node is the sum of its sixteen children, modulo 2^64. Sums are order-independent, so an update costs one
+ * addition per level and no allocation. The probability of an accidental collision is 2^-64. Not thread-safe.
  */
 public final class MerkleTree {
     public static final int FAN_OUT = 16;
@@ -11,12 +11,16 @@ public final class MerkleTree {
     private static final int MIN_LEAVES = 64;
     private static final int FAN_OUT_BITS = 4;
 
-    /** From the root, one node, to the leaves. */
+    /** From the root to the leaves. */
     private final long[][] levels;
 
     private final int leafShift;
 
-    /** The same for every store of a cluster. @param partitions of the cluster, a power of two */
+    /**
+     * The number of leaves, which is the same on every store of a cluster.
+     *
+     * @param partitions the cluster's partition count, a power of two
+     */
     public static int leavesFor(int partitions) {
         return Math.max(MIN_LEAVES, LEAVES_PER_STORE / Integer.highestOneBit(partitions));
     }
@@ -44,7 +48,10 @@ public final class MerkleTree {
         return (nodes + FAN_OUT - 1) >>> FAN_OUT_BITS;
     }
 
-    /** @param before the digest that the key had, 0 for not held; {@code after} the one that it has */
+    /**
+     * @param before the key's previous digest, or 0 if it was absent
+     * @param after its new digest, or 0 if it is now absent
+     */
     void replace(byte[] key, long before, long after) {
         long hash = TreeHash.ofKey(key);
         long change =
@@ -56,7 +63,7 @@ public final class MerkleTree {
         }
     }
 
-    /** The node of a level below which the key lies. */
+    /** The index of the node at this level that contains the key. */
     int nodeOf(byte[] key, int level) {
         int leaf = (int) (TreeHash.ofKey(key) >>> leafShift);
         return leaf >>> FAN_OUT_BITS * (levels.length - 1 - level);
@@ -75,7 +82,7 @@ public final class MerkleTree {
         return levels.length;
     }
 
-    /** Nodes of a level. */
+    /** The number of nodes at a level. */
     public int width(int level) {
         return levels[level].length;
     }
@@ -84,7 +91,7 @@ public final class MerkleTree {
         return levels[level][index];
     }
 
-    /** How many children a node above the leaves has: sixteen, fewer below the root. */
+    /** The number of children of an inner node: sixteen, or fewer for the root. */
     public int children(int level, int index) {
         return Math.min(FAN_OUT, width(level + 1) - index * FAN_OUT);
     }

@@ -1,19 +1,20 @@
 package io.kvcluster.node.replica;
 
-/** The hybrid logical time of a whole node, which the clocks of its loops follow. Any thread. */
+/** The HLC time of the whole node, which the clocks of its loops follow. Thread-safe. */
 public interface NodeTime {
     /**
-     * What each stamp from now on must exceed: what other nodes have told, and what decisions here rest on. Not the stamps of other
-     * loops, whose keys are others: a clock that had to exceed those would run ahead of the wall clock on a machine with many cores.
+     * The lower bound for new timestamps: those received from peers, and those on which local decisions depend. It
+     * excludes the timestamps of other loops, which write other keys; including them would push the clock ahead of wall
+     * time on a machine with many cores.
      */
     long passed();
 
-    /** No stamp that the node gave or saw is greater. */
+    /** The highest timestamp that the node has issued or observed. */
     long greatest();
 
-    /** A loop gave this stamp. */
+    /** Records a timestamp that a loop issued. */
     void given(long stamp);
 
-    /** Every stamp from now on exceeds this one. */
+    /** Makes all future timestamps exceed this one. */
     void pass(long stamp);
 }

@@ -10,8 +10,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who decides on a key: its quorums, until the partition's group takes it over. <b>Must</b>: a replica that is fenced, or knows that the group
- * owns the key, takes nothing of a quorum any more; otherwise a write would be lost that was acknowledged, or a read would be stale.
+ * The rules for keys that move between leaderless quorums and the Raft group (ADR 27).
+ *
+ * <p><b>Must</b>: a replica refuses quorum writes of a key that is fenced or Raft-owned. Otherwise an acknowledged
+ * write could be lost or a read could be stale.
  */
 final class Ownership {
     private static final Decision OWNED = new Decision.Refuse(Refusal.OWNED);
@@ -22,24 +24,24 @@ final class Ownership {
         return meta == null || meta.generation() == 0;
     }
 
-    /** It holds what the group decided, be it that the quorums have the key again. */
+    /** Whether the Raft group wrote the record. Includes released keys. */
     static boolean isDecidedByGroup(@Nullable RecordMeta meta) {
         return meta != null && (meta.generation() == KeyRecord.OWNED || meta.generation() == KeyRecord.RELEASED);
     }
 
     /**
-     * A client's write, or the answer of a read that a quorum has to hold.
+     * Guards a quorum write or write-back.
      *
-     * @param claimed the group's log has an entry of the key that is not in the copy yet, and this replica may have helped to commit it; or all
-     *     writes of the partition are its leader's
+     * @param claimed whether the key has an unstored Raft entry, which this replica may have helped to commit, or the
+     *     partition has a single leader
      */
     static Change ofQuorum(BooleanSupplier claimed, Change change) {
         return (meta, full) -> isOfQuorums(meta) && !claimed.getAsBoolean() ? change.decide(meta, full) : OWNED;
     }
 
     /**
-     * What another replica holds. A fence is that replica's own and does not travel; it says what was acknowledged here until then, and keeps
-     * no record of another replica away: else a copy that a move waits for is never complete.
+     * Guards a record from repair. A fence is local to its replica and is not replicated. It must not block repair, or
+     * the copy that a move waits for would never complete.
      */
     static Change ofRepair(KeyRecord incoming, Change change) {
         Change merge = behindFence(change);
@@ -50,7 +52,7 @@ final class Ownership {
         };
     }
 
-    /** Changes what a replica holds as if it were not fenced, and leaves the fence. */
+    /** Applies a change as if the key were not fenced, and keeps the fence. */
     static Change behindFence(Change change) {
         return (meta, full) -> {
             if (meta == null || meta.generation() != KeyRecord.FENCED) {
@@ -78,8 +80,9 @@ final class Ownership {
     }
 
     /**
-     * Whether an owned record replaces a later write that was stamped by this store. Keeping that write would change the key outside the Raft log
-     * and break compare-and-set. Only the store that stamped it reports it, so that it is counted once.
+     * Whether a Raft-owned record replaces a later write that this store coordinated. Keeping that write would change
+     * the key outside the Raft log and break compare-and-set. Only the coordinating store reports it, so that it is
+     * counted once.
      */
     static boolean discardsLaterWrite(RecordMeta before, RecordMeta after, long storeId) {
         if (after.generation() != KeyRecord.OWNED

@@ -5,7 +5,7 @@ import io.kvcluster.node.storage.RecordStore;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Judges whether one partition's copy may act for a message. On the partition's loop. */
+/** Checks whether one partition's replica may act on a message. Confined to the partition's loop. */
 final class PartitionGate {
     private final int partition;
     private final EpochGate gate;
@@ -32,8 +32,8 @@ final class PartitionGate {
     }
 
     /**
-     * Null: the sender's ring will do, and this store holds the partition. A store that joins it and still has an older copy of it
-     * says nothing: what it took now would go with that.
+     * Returns null if the sender's ring is recent enough and this store holds the partition. A joining store that still
+     * has an outdated replica refuses, because anything that it accepted would be dropped with that replica.
      */
     @Nullable Refusal judge(long epoch) {
         Refusal refusal = gate.judge(partition, epoch);

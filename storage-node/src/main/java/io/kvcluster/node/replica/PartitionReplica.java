@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copy of one partition that this store holds, as coordinators use it. All calls come on the partition's loop, all listeners are
- * called there. Each call is judged under the epoch that it was sent with; {@link KeyChanges} carries changes out, {@link DurableReads}
- * answers questions, and {@link RepairSide} is the same copy as repair uses it.
+ * This store's replica of one partition, as coordinators use it. All calls and callbacks run on the partition's loop.
+ * Each call is checked against the epoch with which it was sent. {@link KeyChanges} executes writes, and {@link
+ * DurableReads} executes reads.
  */
 public final class PartitionReplica {
     private final PartitionGate gate;
@@ -69,19 +69,19 @@ public final class PartitionReplica {
         this.repair = new RepairSide(copy, this.gate, stamps, promises, life, changes, reads, repairWrites, group);
     }
 
-    /** What repair may see and do here. */
+    /** The interface for anti-entropy repair. */
     public RepairSide repair() {
         return repair;
     }
 
-    /** What the partition's Raft group may see and do here. */
+    /** The interface for the partition's Raft group. */
     public GroupSide group() {
         return group;
     }
 
-    // --- questions
+    // --- reads
 
-    /** The greatest dot held, from the index alone; null when the key is unknown. */
+    /** Serves a version query from the index: the key's highest dot, or null if it is absent. */
     public void question(Key key, long epoch, Consumer<@Nullable Dot> answer, Consumer<Refusal> refused) {
         Refusal refusal = gate.judge(epoch);
         if (refusal == null) {
@@ -92,15 +92,18 @@ public final class PartitionReplica {
     }
 
     /**
-     * What is durably held. When some of it has expired, this store's HLC stays past that before the answer is given.
+     * Reads the durable record. If a version has expired, the store's HLC is durably advanced past the expiry first.
      *
-     * @param fullLimit answer with the record itself when it is at most this many bytes, else with its metadata only
+     * @param fullLimit records larger than this many bytes are returned as metadata only
      */
     public void read(Key key, long epoch, int fullLimit, ReadListener listener) {
         read(key, epoch, fullLimit, 0, listener);
     }
 
-    /** @param known digest of a record that the asker holds: the same one is answered with its metadata only. 0: none */
+    /**
+     * @param known the digest of a record that the caller already has, which is then returned as metadata only; 0 for
+     *     none
+     */
     public void read(Key key, long epoch, int fullLimit, long known, ReadListener listener) {
         Refusal refusal = gate.judge(epoch);
         Held decided = group.committed(key);
@@ -114,8 +117,8 @@ public final class PartitionReplica {
     }
 
     /**
-     * The generation that a read reports for the key. A key with a Raft entry counts as fenced even if this replica has no fence, for example
-     * because it joined after the takeover: the entry may be committed.
+     * The ownership that a read reports for the key. A key with a Raft entry counts as fenced even if this replica has
+     * no fence, for example because it joined after the promotion: the entry may be committed.
      */
     public int generation(Key key, Held held) {
         RecordMeta meta = held.meta();
@@ -123,26 +126,26 @@ public final class PartitionReplica {
         return stored == 0 && group.hasEntry(key) ? KeyRecord.FENCED : stored;
     }
 
-    /** A page of the keys that are durably held, in their order, whatever their records say. */
+    /** A page of the stored keys in order, including deleted ones. */
     public ListedKeys keys(Optional<Key> after, int limit, long epoch) {
         Refusal refusal = gate.judge(epoch);
         return refusal == null ? reads.keys(after, limit) : new ListedKeys.Refused(refusal);
     }
 
-    /** As {@link #keys}, with what their records say. */
+    /** Like {@link #keys}, with each key's version and liveness. */
     public FoundKeys find(Optional<Key> after, int limit, long epoch) {
         Refusal refusal = gate.judge(epoch);
         return refusal == null ? reads.find(after, limit) : new FoundKeys.Refused(refusal);
     }
 
-    /** A record that was held here. Null when its bytes are none: then it is known as damaged, and fetched from other replicas. */
+    /** Decodes a stored record. If it is malformed, schedules its repair and returns null. */
     public @Nullable KeyRecord decoded(Key key, byte[] held) {
         return records.record(key, held);
     }
 
-    // --- changes
+    // --- writes
 
-    /** Merges a client's write that its coordinator sent. */
+    /** Merges a client's write from another coordinator. */
     public void write(Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
         Refusal refusal = gate.judge(epoch);
         if (refusal == null) {
@@ -153,16 +156,16 @@ public final class PartitionReplica {
         }
     }
 
-    /** Merges what a store holds, or hinted, that was given up: the replicas went on without it. */
+    /** Merges a record or hint from a replaced member. */
     public void mergeGivenUp(Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
         repairWrites.mergeGivenUp(key, incoming, encoded, epoch, listener);
     }
 
     /**
-     * As {@link #write}, for what a read is about to answer: acknowledged only when this store's HLC is, and stays, past each
-     * expiry that it has reached, so that no later read sees alive what this one says is gone.
+     * Merges a record from read repair or anti-entropy repair. It is acknowledged only after the store's HLC is durably
+     * past every expiry that has been reached, so that no later read returns an expired value.
      *
-     * @param ofRead false for what repair gives: a key that the partition's group decides on covers it
+     * @param ofRead true for a read's write-back, which a fenced or Raft-owned key refuses; false for repair
      */
     public void writeBack(
             Key key, KeyRecord incoming, byte[] encoded, long epoch, boolean ofRead, WriteListener listener) {
@@ -184,7 +187,7 @@ public final class PartitionReplica {
         }
     }
 
-    /** Stamps a client's write here, merges it with what is held, and appends the result. */
+    /** Assigns a timestamp to a client's write, merges it with the current record, and appends the result. */
     public void stamp(Key key, ClientWrite write, long epoch, StampListener listener) {
         Refusal refusal = gate.judge(epoch);
         if (refusal == null) {
@@ -208,13 +211,13 @@ public final class PartitionReplica {
 
     private @Nullable Refusal judgeStamp(Key key) {
         if (life.isEmptied() || (forgotten.has(key) && merging.keepsWhatIsUnseen())) {
-            // its actor gave stamps here that it no longer holds, and contexts of later ones would cover them
+            // This actor lost some of its own versions, and the context of a new write would wrongly supersede them.
             return Refusal.CANNOT_SAY;
         }
         return changes.mayOwe(key) ? null : Refusal.DISK_FULL;
     }
 
-    /** Keys with a version on its way to the disk; for metrics. */
+    /** The number of keys with a write in flight, for metrics. */
     public int pendingKeys() {
         return changes.pendingKeys();
     }

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tree of a partition, built from the index in slices and kept up to date from then on. While it grows, changes of keys
- * that the scan has passed are added; those of keys ahead will be met by it.
+ * A partition's Merkle tree, built incrementally from the index and then updated on every write. During the build, only
+ * changes to keys that the scan has passed are applied; the scan picks up the rest.
  */
 final class PartitionTree {
     private final int partition;
@@ -23,12 +23,12 @@ final class PartitionTree {
     private @Nullable Key passed;
     private boolean ready;
     private long tombstones;
-    /** Keys that the partition's group may give back some day. */
+    /** Raft-owned keys that can eventually be released. */
     private long releasable;
-    /** Keys that are being taken over by the partition's group. */
+    /** Keys that are being promoted. */
     private final Set<Key> fenced = new LinkedHashSet<>();
 
-    /** @param leaves the same in the whole cluster */
+    /** @param leaves must be the same on every store of the cluster */
     PartitionTree(int partition, int leaves) {
         this.partition = partition;
         this.leaves = leaves;
@@ -47,12 +47,12 @@ final class PartitionTree {
         return tree;
     }
 
-    /** Keys of which nothing but tombstones is held, or may expire: what a collection could find. 0 until ready. */
+    /** The number of leaderless keys whose versions are all tombstones or have an expiry; 0 until the tree is built. */
     long tombstones() {
         return ready ? tombstones : 0;
     }
 
-    /** As {@link #tombstones}, of keys that the partition's group decides on. */
+    /** Like {@link #tombstones}, for Raft-owned keys. */
     long releasable() {
         return ready ? releasable : 0;
     }
@@ -76,7 +76,7 @@ final class PartitionTree {
         }
     }
 
-    /** Starts again from nothing, because the contents changed otherwise than by single keys. */
+    /** Discards the tree after a bulk change to the partition. */
     void reset() {
         ready = false;
         passed = null;
@@ -86,7 +86,7 @@ final class PartitionTree {
         tree = new MerkleTree(2);
     }
 
-    /** Adds up to {@code rows} keys of the store. True when the tree holds all. */
+    /** Adds up to {@code rows} keys from the store. Returns true when the tree is complete. */
     boolean grow(RecordStore store, StoredRecords records, int rows) {
         if (ready) {
             return true;
@@ -116,7 +116,7 @@ final class PartitionTree {
         return ready;
     }
 
-    /** The key's durable record is another one now; null for none. */
+    /** Records a change of the key's durable record. Null stands for an absent key. */
     void replaced(Key key, @Nullable RecordMeta before, @Nullable RecordMeta after) {
         follow(key, after);
         if (!ready && (passed == null || key.compareTo(passed) > 0)) {

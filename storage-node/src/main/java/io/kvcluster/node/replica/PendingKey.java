@@ -7,25 +7,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A key with versions on their way to the disk, or whose values are being loaded. State of {@link KeyChanges} alone. */
+/** The state that {@link KeyChanges} keeps for a key with writes in flight or values being loaded. */
 final class PendingKey {
-    /** The newest version on its way; unset only while loading. */
+    /** The newest pending version; unset only while loading. */
     @SuppressWarnings("NullAway.Init")
     KeyRecord newest;
 
     @SuppressWarnings("NullAway.Init")
     Ticket last;
 
-    /** What the index holds. */
+    /** The metadata in the index. */
     @Nullable RecordMeta durable;
 
     boolean loading;
-    /** A version that was stamped and announced here was refused by the disk. */
+    /** The local write of a version that was already sent to other replicas has failed. */
     boolean owing;
 
-    /** What waits until the values are loaded. */
+    /** Changes that wait for the values to load. */
     List<Runnable> blocked = List.of();
-    /** Appends end in their order, so that the first is nearly always the one that leaves. */
+    /** Appends complete in order, so the head is nearly always removed first. */
     final ArrayDeque<Ticket> onTheWay = new ArrayDeque<>(1);
 
     PendingKey(@Nullable RecordMeta durable) {

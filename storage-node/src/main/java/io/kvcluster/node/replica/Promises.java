@@ -4,9 +4,10 @@ import io.kvcluster.node.storage.RecordStore;
 import java.util.function.LongConsumer;
 
 /**
- * The stamp up to which this replica told another one, in an exchange, that all it holds is durable and in its tree. From then on it
- * stamps nothing there and refuses clients' writes there, so that whatever it holds below a promise was shown to every replica that it
- * exchanged with (ADR 17). After a restart the promise is the store's HLC floor, which no promise exceeds. On the partition's loop.
+ * This replica's <em>promise</em> (ADR 17): the timestamp up to which it has declared, in a repair session, that all of
+ * its versions are durable and in its Merkle tree. Afterwards it neither issues timestamps nor accepts client writes at
+ * or below the promise, so its repair partners have seen everything that it holds in that range. After a restart the
+ * promise is the store's HLC floor, which no earlier promise exceeds. Confined to the partition's loop.
  */
 final class Promises {
     private final StampSource stamps;
@@ -22,15 +23,15 @@ final class Promises {
     }
 
     /**
-     * Promises everything up to {@code wanted}, or up to the oldest stamp that is not durable yet. Never goes back.
+     * Raises the promise to {@code wanted}, but not past a pending write. The promise never decreases.
      *
-     * @param oldestPending the smallest stamp on its way to the disk
-     * @param then hears the promise, once no restart can take it back
+     * @param oldestPending the lowest timestamp that is not durable yet
+     * @param then receives the promise once a restart cannot revoke it
      */
     void promise(long wanted, long oldestPending, LongConsumer then) {
         long now = Math.min(wanted, oldestPending - 1);
         if (now <= upTo) {
-            // what came since is either above the older promise or was merged from a replica that shows it itself
+            // Later versions are either above the existing promise or came from a replica that reports them itself.
             then.accept(Math.min(upTo, Math.max(now, 0)));
             return;
         }

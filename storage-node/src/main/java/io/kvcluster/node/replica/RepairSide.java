@@ -14,30 +14,31 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition's copy as repair uses it: its tree and keys, what it promised and up to where it is repaired, its damage, and its end.
- * On the partition's loop.
+ * A partition's replica as anti-entropy repair uses it: the Merkle tree, key listings, corrupt records, the replica's
+ * lifecycle, its promise and the watermark. Confined to the partition's loop.
  */
 public final class RepairSide {
-    /** A loop with so many tasks waiting wants a millisecond more of pause. */
+    /** Repair traffic pauses one millisecond for each this many tasks queued on the loop. */
     private static final int TASKS_PER_PAUSE_MILLI = 16;
 
     private static final int MAX_PAUSE_MILLIS = 1_000;
 
     /**
-     * A key as it is listed for an exchange.
+     * A key in a repair listing.
      *
-     * @param greatest stamp that it names: of two that differ the greater is likely the newer
-     * @param deletedLast the newest version is a tombstone or expires: a replica that settles the siblings by time is left with nothing
-     * @param bytes of the whole record
+     * @param greatest the record's highest timestamp; of two different records, the one with the higher is probably
+     *     newer
+     * @param deletedLast the newest version is a tombstone or has an expiry, so resolving the siblings by time can
+     *     leave no value
+     * @param bytes the size of the encoded record
      */
     public record Entry(Key key, long digest, long greatest, boolean deletedLast, int bytes) {}
 
-    /** Nodes of one level of the tree; not to be changed. */
+    /** A set of nodes at one level of the tree. The bit set must not be modified. */
     public record Nodes(int level, BitSet at) {}
 
-    /** A page of keys. */
     public sealed interface Listing {
-        /** @param upTo every key up to and including this one was looked at; empty: all to the end */
+        /** @param upTo the last key that was examined; empty if the scan reached the end */
         record Page(List<Entry> entries, Optional<Key> upTo) implements Listing {
             public Page {
                 entries = List.copyOf(entries);
@@ -48,10 +49,10 @@ public final class RepairSide {
     }
 
     /**
-     * A slice of a collection.
+     * The result of one page of tombstone collection.
      *
-     * @param keys that were forgotten
-     * @param upTo where to go on; empty at the end
+     * @param keys the number of keys removed
+     * @param upTo where to continue; empty at the end
      */
     public record Collected(int keys, Optional<Key> upTo) {}
 
@@ -96,24 +97,24 @@ public final class RepairSide {
         return copy.loop();
     }
 
-    /** Null: the sender's ring will do. */
+    /** Returns null if the sender's ring is recent enough. */
     public @Nullable Refusal judge(long epoch) {
         return gate.judge(epoch);
     }
 
-    /** What this side wants between two questions of repair traffic: clients' work comes first. */
+    /** The pause between repair requests that this replica asks for, so that client requests take priority. */
     public int pauseMillis() {
         return Math.min(MAX_PAUSE_MILLIS, copy.loop().depth() / TASKS_PER_PAUSE_MILLI);
     }
 
-    // --- the tree and the keys
+    // --- Merkle tree and keys
 
-    /** Adds up to {@code rows} keys more. True when the tree holds all; until then the partition cannot exchange. */
+    /** Adds up to {@code rows} keys to the tree. Returns true when it is complete; repair cannot start before. */
     public boolean growTree(int rows) {
         return copy.tree().grow(copy.store(), copy.records(), rows);
     }
 
-    /** It has begun, and the store could tell so far. */
+    /** Whether the build has started and the index has been available so far. */
     public boolean treeGrowing() {
         return copy.tree().growing();
     }
@@ -122,37 +123,37 @@ public final class RepairSide {
         return copy.tree().ready();
     }
 
-    /** Only when it is ready. */
+    /** Valid only when {@link #treeReady} is true. */
     public MerkleTree tree() {
         return copy.tree().tree();
     }
 
-    /** Builds the tree anew: the index may not be what it was built from. */
+    /** Rebuilds the tree, because the index may have changed since it was built. */
     public void resetTree() {
         copy.tree().reset();
     }
 
-    /** Keys that are held, tombstones included. */
+    /** The number of stored keys, including tombstones. */
     public long keys() {
         return copy.store().keys(partition());
     }
 
-    /** Keys that a collection may find: tombstones, and versions that expire. */
+    /** The number of keys that collection may remove: tombstones and versions with an expiry. */
     public long tombstones() {
         return copy.tree().tombstones();
     }
 
-    /** As {@link #tombstones}, including the keys that a Raft group has to release first. */
+    /** Like {@link #tombstones}, including the keys that a Raft group must release first. */
     public long allTombstones() {
         return copy.tree().tombstones() + copy.tree().releasable();
     }
 
-    /** Nothing of the partition is held or on its way to the disk; false also while the index cannot tell. */
+    /** Whether the partition has no stored or pending record. False while the index is unavailable. */
     public boolean isEmpty() {
         return scans.isEmpty();
     }
 
-    /** The digest of what is durably held, from the index; 0 for nothing. */
+    /** The digest of the durable record, from the index; 0 if the key is absent. */
     public long digest(Key key) {
         RecordMeta meta = copy.store().lookup(partition(), key) instanceof Lookup.Found found
                 ? copy.records().meta(found.meta())
@@ -161,29 +162,29 @@ public final class RepairSide {
     }
 
     /**
-     * The keys below some nodes of one level of the tree, in key order.
+     * Lists, in key order, the keys below some nodes of one tree level.
      *
-     * @param rows to look at, at most
-     * @param bytes that the entries may take on the wire, about
-     * @param collectedUpTo tombstones that this stamp covers whole are left out
+     * @param rows the maximum number of keys to examine
+     * @param bytes the approximate maximum encoded size of the entries
+     * @param collectedUpTo tombstones that are collectable at this timestamp are omitted
      */
     public Listing list(Optional<Key> after, Nodes nodes, int rows, int bytes, long collectedUpTo) {
         return scans.list(after, nodes, rows, bytes, collectedUpTo);
     }
 
-    /** All keys of a copy that this store is to give up, also without a tree. */
+    /** Lists all keys, without the tree or an epoch check, for a replica that is being drained. */
     public Listing listLeft(Optional<Key> after, int rows) {
         return scans.listAll(after, rows);
     }
 
-    /** Forgets tombstones that the watermark covers, among up to {@code rows} keys. */
+    /** Examines up to {@code rows} keys and removes the tombstones below the watermark. */
     public Collected collect(Optional<Key> after, int rows) {
         return scans.collect(after, rows, gate.keeps(OwnershipRule.NEVER_COLLECT));
     }
 
     // --- records
 
-    /** What is durably held, also when the partition is suspect. */
+    /** Reads the durable record, even if the partition is suspect. */
     public void read(Key key, long epoch, ReadListener listener) {
         Refusal refusal = gate.judge(epoch);
         if (refusal == null) {
@@ -193,49 +194,50 @@ public final class RepairSide {
         }
     }
 
-    /** What a store that left the partition still holds, whatever the ring says. */
+    /** Reads a record without an epoch check, for a replica that is being drained. */
     public void readLeft(Key key, ReadListener listener) {
         changes.whenDurable(key, () -> reads.readAnyway(key, listener));
     }
 
-    /** Merges what another replica holds. */
+    /** Merges another replica's record. */
     public void merge(Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
         writes.merge(key, incoming, encoded, epoch, listener);
     }
 
-    /** In a suspect partition: a replica that covers the key's versions with its watermark holds none of them, so they were deleted. */
+    /**
+     * Deletes a key in a suspect partition. Another replica's watermark covers the key's versions and it holds none of
+     * them, so they were deleted and collected.
+     */
     public void bury(Key key, long digest, long epoch, WriteListener listener) {
         writes.bury(key, digest, epoch, listener);
     }
 
-    // --- damage
+    // --- corruption
 
-    /** Keys whose bytes on the disk were found to be bad. */
     public CorruptKeys corrupt() {
         return copy.corrupt();
     }
 
-    /** What two replicas hold together. */
     public KeyRecord join(KeyRecord one, KeyRecord other) {
         return writes.join(one, other);
     }
 
     /**
-     * Puts back a record whose bytes went bad.
+     * Restores a corrupt record.
      *
-     * @param found what other replicas hold, {@linkplain #join merged}
-     * @param lostUpTo what is not found at or below this stamp is held by no replica, and is given up; 0 while that is not known
+     * @param found the other replicas' records, {@linkplain #join merged}
+     * @param lostUpTo a missing version at or below this timestamp exists on no replica and is discarded; 0 if unknown
      */
     public void restore(Key key, KeyRecord found, long lostUpTo, long epoch, RestoreListener listener) {
         writes.restore(key, found, lostUpTo, epoch, listener);
     }
 
-    /** As {@link #restore}, in a copy that this store is to give up, whatever the ring says. */
+    /** Like {@link #restore}, without an epoch check, for a replica that is being drained. */
     public void restoreLeft(Key key, KeyRecord found, long lostUpTo, RestoreListener listener) {
         writes.restoreLeft(key, found, lostUpTo, listener);
     }
 
-    // --- the life of the copy
+    // --- lifecycle
 
     public boolean suspect() {
         return copy.store().suspect(partition());
@@ -245,40 +247,52 @@ public final class RepairSide {
         life.clearSuspicion(durable);
     }
 
-    /** Makes the partition suspect, then forgets all that it holds. Once at a time: false, and nothing happens, while it is being emptied. */
+    /** Marks the partition suspect, then drops all of its records. Returns false if that is already in progress. */
     public boolean empty(Runnable done) {
         return life.empty(done);
     }
 
-    /** The move for which this store last began to copy the partition; 0 for none. */
+    /** The copy epoch of the last move in which this store started to receive the partition; 0 for none. */
     public long copyBegun() {
         return copy.store().copyBegun(partition());
     }
 
-    /** Begins to copy the partition for a move. @param done hears whether that is so; if not, it is to be tried again */
+    /**
+     * Prepares to receive the partition in a move.
+     *
+     * @param done receives false if the call must be retried
+     */
     public void beginCopy(long move, Consumer<Boolean> done) {
         reads.copyBegins();
         life.beginCopy(move, done);
     }
 
-    /** Forgets what a store holds of a partition that it left. @param done as for {@link #beginCopy} */
+    /**
+     * Drops the records of a partition that this store has left.
+     *
+     * @param done as in {@link #beginCopy}
+     */
     public void dropLeft(Consumer<Boolean> done) {
         life.dropLeft(done);
     }
 
-    /** Names what this replica holds: another number after a restart, and after it lost or dropped records. */
+    /** The data generation, which changes after a restart and whenever records are lost or dropped. */
     public long life() {
         return life.number();
     }
 
-    /** It lost or dropped records: what it promised in exchanges under way does not hold. */
+    /** Starts a new data generation, which invalidates the promises of repair sessions in progress. */
     public void newLife() {
         life.next();
     }
 
     // --- promises and the watermark
 
-    /** Promises everything up to {@code wanted}, as far as it is durable. @param then hears how far, once no restart can take it back */
+    /**
+     * Raises the promise to {@code wanted}, as far as the data is durable.
+     *
+     * @param then receives the promise once a restart cannot revoke it
+     */
     public void promise(long wanted, LongConsumer then) {
         long oldest = Math.min(changes.oldestPending(), group.oldestAhead(wanted));
         promises.promise(wanted, oldest, then);
@@ -288,17 +302,17 @@ public final class RepairSide {
         return promises.upTo();
     }
 
-    /** The watermark, durable: every replica exchanged with every other one up to here. */
+    /** The durable watermark: all replicas have repaired with each other up to this timestamp. */
     public long repairedUpTo() {
         return copy.store().repairedUpTo(partition());
     }
 
-    /** The caller knows that every pair of replicas exchanged up to it. */
+    /** The caller guarantees that every pair of replicas has repaired up to this timestamp. */
     public void raiseRepairedUpTo(long hlc, Runnable durable) {
         copy.store().raiseRepairedUpTo(partition(), hlc, loop(), durable);
     }
 
-    /** The time of this node's HLC. */
+    /** The node's current HLC time. */
     public long now() {
         return stamps.now();
     }

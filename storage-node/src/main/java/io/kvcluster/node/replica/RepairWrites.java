@@ -10,7 +10,10 @@ import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.List;
 
-/** What other replicas hold, written into one partition's copy, and what is given up there. On the partition's loop. */
+/**
+ * Writes records from other replicas to one partition's replica, and restores corrupt records. Confined to the
+ * partition's loop.
+ */
 final class RepairWrites {
     private final StoredCopy copy;
     private final PartitionGate gate;
@@ -37,7 +40,7 @@ final class RepairWrites {
         this.life = life;
     }
 
-    /** Merges what another replica durably holds or held: a hint, an exchange. */
+    /** Merges a record from a hint or a repair session. */
     void merge(Key key, KeyRecord record, byte[] bytes, long epoch, WriteListener listener) {
         KeyRecord incoming = Ownership.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
@@ -48,7 +51,7 @@ final class RepairWrites {
         changes.changeLater(key, change, new JudgedWrite(gate, epoch, listener));
     }
 
-    /** Merges what a read is about to answer, which enough replicas have to hold. */
+    /** Merges a read's result, which a quorum must hold before the read returns. */
     void writeBack(Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
         Change change = ofOthers(incoming, encoded);
         changes.changeLater(
@@ -63,7 +66,7 @@ final class RepairWrites {
                 : lateWrites.ofRepair(incoming, merging.ofRest(incoming, encoded));
     }
 
-    /** Merges what a store holds, or hinted, that was given up: the replicas went on without it. */
+    /** Merges a record or hint from a replaced member. */
     void mergeGivenUp(Key key, KeyRecord record, byte[] bytes, long epoch, WriteListener listener) {
         KeyRecord incoming = Ownership.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
@@ -77,7 +80,7 @@ final class RepairWrites {
         return merging.join(Ownership.withoutFence(one), Ownership.withoutFence(other));
     }
 
-    /** Replaces a key whose digest is still the one given by the statement that all it held is gone, whoever decided on it. A fence stays. */
+    /** Removes all versions of the key, regardless of ownership, if its digest is unchanged. A fence is kept. */
     void bury(Key key, long digest, long epoch, WriteListener listener) {
         Change burial = (meta, full) -> {
             if (meta == null || meta.digest() != digest) {
@@ -91,17 +94,20 @@ final class RepairWrites {
     }
 
     /**
-     * Puts back a record whose bytes on the disk went bad: its dots and context are known, its values are not.
+     * Restores a corrupt record. The index still has its dots and context, but not its values.
      *
-     * @param found what other replicas hold, merged
-     * @param lostUpTo what is not found at or below this stamp is held by no replica, and is given up; 0 while that is not known
+     * @param found the other replicas' records, merged
+     * @param lostUpTo a missing version at or below this timestamp exists on no replica and is discarded; 0 if unknown
      */
     void restore(Key key, KeyRecord found, long lostUpTo, long epoch, RestoreListener listener) {
         Restoring restoring = new Restoring(key, found, forgotten.isFull() ? 0 : lostUpTo, listener);
         changes.change(key, restoring.change(), new JudgedWrite(gate, epoch, restoring));
     }
 
-    /** In a copy that this store is to give up: it stamps nothing there before it is copied anew. */
+    /**
+     * For a replica that is being drained. This store coordinates no write there before it receives the partition
+     * again.
+     */
     void restoreLeft(Key key, KeyRecord found, long lostUpTo, RestoreListener listener) {
         Restoring restoring = new Restoring(key, found, lostUpTo, listener);
         changes.change(key, restoring.change(), JudgedWrite.unjudged(gate, restoring));
@@ -148,7 +154,7 @@ final class RepairWrites {
         }
     }
 
-    /** No replica had anything of the key: the record that says so has hidden the damaged one in the log, and goes. */
+    /** No replica had the key. The empty record has superseded the corrupt one in the log and can now be removed. */
     private void forgetNothing(Key key) {
         if (!changes.isPending(key)
                 && copy.store().lookup(copy.partition(), key) instanceof Lookup.Found held

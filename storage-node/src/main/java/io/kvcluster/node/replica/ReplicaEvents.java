@@ -1,25 +1,28 @@
 package io.kvcluster.node.replica;
 
-/** What a replica tells telemetry. Called on core loops; must be cheap. */
+/** Replica events for telemetry. Called on core loops; must be fast. */
 public interface ReplicaEvents {
-    /** Siblings were discarded by the conflict policy (concurrent ones, not those that a write replaces knowingly). */
+    /** The conflict policy discarded concurrent siblings. Excludes versions that a write superseded. */
     void discarded(int siblings);
 
-    /** A client's write was kept beside so many siblings that it had not seen. */
+    /** A client's write was stored alongside this many concurrent siblings. */
     default void kept(int siblings) {}
 
     /** A client write left a key with more than {@code Limits.SIBLINGS_WARN} siblings. */
     void manySiblings(int siblings);
 
-    /** A write that this store stamped lost to an older value, because a Raft group had taken the key over without this replica. */
+    /**
+     * A write that this store coordinated lost to an older value, because a Raft group had promoted the key without
+     * this replica.
+     */
     default void discardedByOwner() {}
 
-    /** One dot was seen with two different values: a broken store or a bug. */
+    /** Two different values have the same dot, which indicates a corrupt store or a bug. */
     void dotReused();
 
     /** A stored value did not match its checksum. */
     void checksumFailed();
 
-    /** A client's write came at or below the repair watermark, and was refused. */
+    /** A client's write was refused because its timestamp is at or below the watermark. */
     void writeBelowWatermark();
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Makes the replicas of a store: one for each partition, a clock of stamps for each loop. */
+/** Creates a store's replicas: one per partition, with one HLC per loop. */
 public final class Replicas {
     /**
      * What they share.
@@ -39,7 +39,7 @@ public final class Replicas {
 
     private Replicas() {}
 
-    /** By partition; partition p belongs to loop p mod size. */
+    /** Returns the replicas by partition. Partition p belongs to loop p mod the number of loops. */
     public static List<PartitionReplica> of(int partitions, List<Loop> loops, Shared shared) {
         List<StampSource> stamps = new ArrayList<>();
         for (Loop loop : loops) {

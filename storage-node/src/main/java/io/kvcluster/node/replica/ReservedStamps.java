@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Stamps of one loop from its own clock, below a ceiling that the store made durable. The reservation is renewed ahead of
- * need; a stamp waits for the disk only at the first write after a start, or when the disk stalls.
+ * Issues one loop's timestamps below a durably reserved ceiling. The reservation is renewed in advance, so a write
+ * waits for it only after startup or when the disk stalls.
  */
 public final class ReservedStamps implements StampSource {
     private final HlcClock clock;
@@ -24,9 +24,9 @@ public final class ReservedStamps implements StampSource {
     private long ceiling;
 
     /**
-     * @param clock made with the store's floor; belongs to the loop from now on
-     * @param node what the whole node has seen
-     * @param ending of each stamp
+     * @param clock initialized with the store's HLC floor; confined to the loop from now on
+     * @param node the HLC time of the whole node
+     * @param ending this store's member suffix
      */
     public ReservedStamps(
             HlcClock clock, Actor actor, RecordStore store, Loop loop, NodeTime node, StampEnding ending) {
@@ -53,8 +53,7 @@ public final class ReservedStamps implements StampSource {
     public Optional<Dot> next(long floor) {
         OptionalInt end = ending.now();
         if (end.isEmpty()) {
-            return Optional
-                    .empty(); // the ring has just left this store out, and the write is about to be refused for that
+            return Optional.empty(); // this store just left the ring, so the write will be refused
         }
         observe(floor);
         var stamp = clock.next(end.getAsInt());
@@ -74,7 +73,7 @@ public final class ReservedStamps implements StampSource {
     public void whenPast(long stamp, Runnable then) {
         node.pass(stamp);
         if (stamp <= ceiling) {
-            then.run(); // the next life begins above the ceiling
+            then.run(); // a restarted store starts above the ceiling
         } else {
             whenReady(stamp, then);
         }

@@ -2,14 +2,14 @@ package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Refusal;
 
-/** Hears once what became of a record whose bytes went bad. On the partition's loop. */
+/** Receives exactly one result of restoring a corrupt record, on the partition's loop. */
 public interface RestoreListener {
-    /** All that it said is durably held again. */
+    /** All versions are durable again. */
     void restored();
 
-    /** What no other replica has of it is given up, durably; the rest is held again. */
+    /** Versions that no replica had were durably discarded; the others are restored. */
     void lost();
 
-    /** It is as bad as before. */
+    /** The record is still corrupt. */
     void refused(Refusal why);
 }

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a record again whose bytes went bad. The index still knows its dots and its context; its values come from what other
- * replicas hold, also when no single one of them holds all. That their versions are covered says nothing here: a value is there
- * again only when a replica has it, or has seen and superseded it.
+ * Rewrites a corrupt record. The index supplies its dots and context, and the values come from the other replicas, even
+ * if no single one has them all. A normal merge would ignore those values as already known. A version counts as
+ * recovered only if some replica has it or has superseded it.
  */
 final class Salvage implements Change {
     private final KeyRecord found;
@@ -26,10 +26,10 @@ final class Salvage implements Change {
     private boolean lost;
 
     /**
-     * @param found what other replicas hold, merged
-     * @param merge merges it with what is held
-     * @param lostUpTo what is not found at or below this stamp is nowhere; 0 while that is not known
-     * @param losing hears what is given up, before that is appended
+     * @param found the other replicas' records, merged
+     * @param merge merges {@code found} with the current record
+     * @param lostUpTo a missing version at or below this timestamp exists on no replica; 0 if unknown
+     * @param losing receives the discarded dots before the append
      */
     Salvage(KeyRecord found, byte[] encoded, Change merge, long lostUpTo, Consumer<List<Dot>> losing) {
         this.found = found;
@@ -42,7 +42,7 @@ final class Salvage implements Change {
     @Override
     public Decision decide(@Nullable RecordMeta meta, @Nullable KeyRecord full) {
         if (meta == null || full != null) {
-            return merge.decide(meta, full); // it went, or a newer version is on its way to the disk with its values
+            return merge.decide(meta, full); // the key is gone, or a newer version is pending in memory
         }
         Decision byDots = merge.decide(meta, null);
         if (byDots instanceof Decision.Append) {
@@ -66,21 +66,20 @@ final class Salvage implements Change {
         if (missing.stream().anyMatch(dot -> dot.hlc() > lostUpTo)) {
             return new Decision.Refuse(Refusal.CANNOT_SAY);
         }
-        // As if this disk had never held it: a context that covered what is given up would delete it where it still
-        // turns up.
+        // Drop the context too: if it covered the lost versions, it would delete any copy that appears later.
         lost = true;
         losing.accept(missing);
         return new Decision.Append(found, encoded);
     }
 
-    /** Something was given up for what was appended. */
+    /** Whether the appended record discards a version. */
     boolean hasLost() {
         return lost;
     }
 
     private @Nullable Sibling copyOf(SiblingMeta damaged) {
         if (damaged.tombstone()) {
-            return Sibling.tombstone(damaged.dot()); // all of it is in the index
+            return Sibling.tombstone(damaged.dot()); // the index has all data of a tombstone
         }
         for (Sibling sibling : found.siblings()) {
             if (sibling.dot().equals(damaged.dot())) {

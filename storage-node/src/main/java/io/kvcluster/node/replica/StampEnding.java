@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the stamps of this store end with: its index among the members of the ring, mod {@link Hlc#ENDINGS} (ADR 24). The ring
- * gives no two of its members indexes that end alike. Any thread. Not final: tests take the rule away.
+ * The suffix of this store's timestamps: its member index modulo {@link Hlc#ENDINGS} (ADR 24). The ring gives every
+ * member a different suffix. Thread-safe.
  */
 public class StampEnding {
     private final Supplier<@Nullable Ring> rings;
@@ -17,13 +17,13 @@ public class StampEnding {
 
     private record Known(Ring ring, OptionalInt ending) {}
 
-    /** @param rings the ring in use, null before the first; read on any thread */
+    /** @param rings supplies the current ring, or null before the first; called on any thread */
     public StampEnding(Supplier<@Nullable Ring> rings, String storeId) {
         this.rings = rings;
         this.storeId = storeId;
     }
 
-    /** Empty while no ring names the store: it coordinates nothing then, and so stamps nothing. */
+    /** Empty while the store is not a member. It coordinates no writes then. */
     public OptionalInt now() {
         Ring ring = rings.get();
         if (ring == null) {

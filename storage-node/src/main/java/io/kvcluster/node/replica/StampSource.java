@@ -3,17 +3,23 @@ package io.kvcluster.node.replica;
 import io.kvcluster.node.version.Dot;
 import java.util.Optional;
 
-/** Gives the dots of one core loop. On that loop only. */
+/** Issues the dots of one core loop. Confined to that loop. */
 public interface StampSource {
-    /** Runs {@code then}, usually at once, when a stamp greater than {@code floor} may be given: its reservation is durable. */
+    /** Runs {@code then}, usually immediately, once a timestamp above {@code floor} is durably reserved. */
     void whenReady(long floor, Runnable then);
 
-    /** A dot greater than all given before on this loop, than all observed, and than {@code floor}; empty while none may be given. */
+    /**
+     * Issues a dot above {@code floor} and above all that this loop issued or observed. Returns empty if none is
+     * reserved.
+     */
     Optional<Dot> next(long floor);
 
-    /** The HLC time of this node: no stamp that it gave or saw is greater. */
+    /** The node's current HLC time. No issued or observed timestamp is higher. */
     long now();
 
-    /** Runs {@code then}, usually at once, when this store's HLC is at or past the stamp for good: a restart does not take it back. */
+    /**
+     * Runs {@code then}, usually immediately, once the store's HLC has reached the timestamp in a way that survives a
+     * restart.
+     */
     void whenPast(long stamp, Runnable then);
 }

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the store finds out about its copies while it serves them: records whose bytes went bad, and indexes that were rebuilt. Made before
- * the store, which tells it of both from its start on, and part of the replicas that are made on top of the store. Tells another listener of all.
+ * Routes the store's reports of corrupt records and rebuilt indexes to the replicas. It is created before the store,
+ * which reports from the start of recovery, and then shared with the replicas.
  */
 public final class StoreFindings implements StoreListener {
     private final List<PartitionTree> trees = new ArrayList<>();
@@ -19,12 +19,12 @@ public final class StoreFindings implements StoreListener {
 
     private final StoreListener next;
 
-    /** @param next hears all that this one hears, after it */
+    /** @param next receives every event afterwards */
     public StoreFindings(int partitions, StoreListener next) {
         this(partitions, MerkleTree.leavesFor(partitions), next);
     }
 
-    /** @param leaves of each tree */
+    /** @param leaves the number of leaves of each Merkle tree */
     StoreFindings(int partitions, int leaves, StoreListener next) {
         this.next = next;
         for (int partition = 0; partition < partitions; partition++) {
@@ -44,7 +44,7 @@ public final class StoreFindings implements StoreListener {
                 found);
     }
 
-    /** The index may show again what was forgotten, so the tree begins anew. */
+    /** A rebuilt index may contain collected tombstones again, so the tree is rebuilt too. */
     @Override
     public void partitionAvailable(int partition) {
         trees.get(partition).reset();

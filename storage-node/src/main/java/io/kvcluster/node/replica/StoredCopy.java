@@ -4,11 +4,11 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
 
 /**
- * What this store holds of one partition, and what is known of it.
+ * The storage and bookkeeping of one partition's replica.
  *
- * @param loop the partition's, on which all of it is touched
- * @param tree over what is durable
- * @param corrupt keys whose bytes went bad
+ * @param loop the partition's loop, to which all components are confined
+ * @param tree the Merkle tree of the durable records
+ * @param corrupt the keys whose records are corrupt
  */
 record StoredCopy(
         int partition, RecordStore store, Loop loop, StoredRecords records, PartitionTree tree, CorruptKeys corrupt) {}

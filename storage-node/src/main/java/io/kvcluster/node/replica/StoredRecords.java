@@ -8,7 +8,7 @@ import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what the store kept of one partition. What cannot be read is damage: it is told, and repaired, and ends nothing. */
+/** Decodes one partition's stored records. Malformed data is reported and repaired; it does not stop the node. */
 final class StoredRecords {
     private final int partition;
     private final RecordStore store;
@@ -22,7 +22,7 @@ final class StoredRecords {
         this.events = events;
     }
 
-    /** The metadata that the index shows. Null when it is none: the index is damaged, and is built anew from now on. */
+    /** Decodes metadata from the index. If it is malformed, starts an index rebuild and returns null. */
     @Nullable RecordMeta meta(byte[] shown) {
         try {
             return RecordCodec.decodeMeta(shown);
@@ -32,7 +32,7 @@ final class StoredRecords {
         }
     }
 
-    /** Null when the bytes are no record: then it is known as damaged, and fetched from other replicas. */
+    /** Decodes a record. If it is malformed, schedules its repair and returns null. */
     @Nullable KeyRecord record(Key key, byte[] held) {
         try {
             return RecordCodec.decode(held);

@@ -6,18 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One append on its way, and the listeners that wait for it. */
+/** One append in flight and the listeners that wait for it. */
 final class Ticket {
     private final WriteListener first;
-    /** Writes that it covers. Usually there are none. */
+    /** Other writes that this append covers. Usually empty. */
     private List<WriteListener> followers = List.of();
 
     private List<Runnable> waiters = List.of();
 
-    /** Stamped here: others hear of it before it is durable. */
+    /** This node coordinates the write, so other replicas receive it before it is durable here. */
     boolean stamped;
 
-    /** The append has not returned yet; what it says meanwhile is acted on afterwards. */
+    /** The append call has not returned yet. A synchronous result is handled after it returns. */
     boolean entering;
 
     boolean durableAtOnce;
@@ -26,7 +26,7 @@ final class Ticket {
 
     final RecordMeta meta;
 
-    /** The smallest stamp in it that was not durable before. */
+    /** The lowest timestamp in the record that was not already durable. */
     final long oldest;
 
     Ticket(WriteListener first, RecordMeta meta, long oldest) {
@@ -49,7 +49,7 @@ final class Ticket {
         waiters.add(question);
     }
 
-    /** @param refusal null: it is durable */
+    /** @param refusal null if the append is durable */
     void ended(@Nullable Refusal refusal) {
         tell(first, refusal);
         if (!followers.isEmpty()) {

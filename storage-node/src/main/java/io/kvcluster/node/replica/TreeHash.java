@@ -5,8 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * The hashes of a Merkle tree, the same in every version and JVM: replicas compare them. Words are mixed by the finalizer of
- * SplitMix64 (Steele et al., 2014, with Stafford's constants). Against accidents, not against enemies. Allocates nothing.
+ * The hash functions of the Merkle tree. Replicas compare the results, so they must not change between releases.
+ * Non-cryptographic and allocation-free: words are mixed with the SplitMix64 finalizer (Steele et al., 2014, with
+ * Stafford's constants).
  */
 final class TreeHash {
     private static final VarHandle WORD = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -14,7 +15,7 @@ final class TreeHash {
 
     private TreeHash() {}
 
-    /** Chooses the key's leaf, by its top bits. */
+    /** The top bits select the key's leaf. */
     static long ofKey(byte[] key) {
         long state = mix(GOLDEN_GAMMA + key.length);
         int at = 0;
@@ -28,7 +29,7 @@ final class TreeHash {
         return mix(state * GOLDEN_GAMMA + last);
     }
 
-    /** What one key adds to its leaf. */
+    /** One key's contribution to its leaf. */
     static long ofItem(long keyHash, long digest) {
         return mix(mix(keyHash ^ GOLDEN_GAMMA) * GOLDEN_GAMMA + digest);
     }

@@ -1,9 +1,12 @@
 /**
- * One partition's state on this node. A replica merges what arrives into what it holds, appends the result, and shows
- * nothing that is not durable: every question that meets a version on its way to the disk waits for that version.
+ * One partition's data on this node. A replica merges each incoming record with its current one and appends the result
+ * to the store. It exposes only durable data: a read that finds a version still being written waits for that write.
  *
- * <p>A partition is touched by its core loop alone, so nothing here is synchronized. {@link EpochGate} has the rules under which
- * ring a replica may act; room version has the rules by which records merge. A new way to change a key is a {@link Change}.
+ * <p>{@link PartitionReplica} serves coordinators, {@link GroupSide} serves the Raft group, and {@link RepairSide}
+ * serves anti-entropy repair. Every modification is a {@link Change}, executed by {@link KeyChanges}. {@link EpochGate}
+ * checks the ring epoch, and package {@code version} has the merge rules.
+ *
+ * <p>A partition is confined to its core loop, so nothing here is synchronized.
  */
 @NullMarked
 package io.kvcluster.node.replica;

@@ -3,10 +3,10 @@ package io.kvcluster.node.version;
 import java.util.HexFormat;
 
 /**
- * Who stamps: a store in one of its incarnations. Ordered by store, then incarnation, both unsigned.
+ * The author of a write: one incarnation of a store. Ordered by store ID, then incarnation, both unsigned.
  *
- * @param storeId not 0
- * @param incarnation from 1, unsigned
+ * @param storeId nonzero
+ * @param incarnation unsigned, starting at 1
  */
 public record Actor(long storeId, int incarnation) implements Comparable<Actor> {
     public Actor {
@@ -18,7 +18,9 @@ public record Actor(long storeId, int incarnation) implements Comparable<Actor> 
         }
     }
 
-    /** By hand: each operation compares many, and the generated method takes a way that is compiled late. */
+    /**
+     * Handwritten because every operation compares actors, and the generated method is slow until the JIT compiles it.
+     */
     @Override
     public boolean equals(Object other) {
         return other instanceof Actor that && storeId == that.storeId && incarnation == that.incarnation;
@@ -35,7 +37,7 @@ public record Actor(long storeId, int incarnation) implements Comparable<Actor> 
         return byStore != 0 ? byStore : Integer.compareUnsigned(incarnation, other.incarnation);
     }
 
-    /** As the ring writes it: 16 lower-case hex digits. */
+    /** The store ID as it appears in the ring: 16 lower-case hex digits. */
     public String storeIdText() {
         return HexFormat.of().toHexDigits(storeId);
     }

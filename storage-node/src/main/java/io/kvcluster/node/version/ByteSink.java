@@ -2,7 +2,7 @@ package io.kvcluster.node.version;
 
 import java.util.Arrays;
 
-/** Grows an array with big-endian numbers and LEB128 varints. */
+/** Writes big-endian numbers and LEB128 varints to a growing array. */
 final class ByteSink {
     private byte[] bytes;
     private int size;
@@ -11,7 +11,7 @@ final class ByteSink {
         this(new byte[expectedBytes], 0);
     }
 
-    /** Goes on in an array that has so many bytes already. */
+    /** Appends to an array whose first {@code size} bytes are in use. */
     ByteSink(byte[] bytes, int size) {
         this.bytes = bytes;
         this.size = size;
@@ -40,7 +40,7 @@ final class ByteSink {
         return put8((int) rest);
     }
 
-    /** What {@link #putVarint} takes. */
+    /** The number of bytes that {@link #putVarint} writes. */
     static int varintBytes(long value) {
         return value == 0 ? 1 : (Long.SIZE - Long.numberOfLeadingZeros(value) + 6) / 7;
     }

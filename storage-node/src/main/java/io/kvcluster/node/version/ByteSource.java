@@ -1,8 +1,8 @@
 package io.kvcluster.node.version;
 
 /**
- * Reads what {@link ByteSink} wrote, and nothing else: a number has one form, and no length is believed before the bytes are
- * there.
+ * Reads the output of {@link ByteSink} strictly: each number has exactly one valid encoding, and lengths are checked
+ * against the remaining input.
  */
 final class ByteSource {
     private final byte[] bytes;
@@ -31,7 +31,7 @@ final class ByteSource {
         return value;
     }
 
-    /** @param max 0..2^62; greater values are refused */
+    /** @param max the largest accepted value, at most 2^62 */
     long getVarint(String what, long max) {
         int from = at();
         long value = 0;
@@ -52,7 +52,10 @@ final class ByteSource {
         throw malformed(what + " has no end", from);
     }
 
-    /** How many elements follow, of at least {@code elementBytes} each: as many as the rest can hold. */
+    /**
+     * Reads an element count, and checks that the remaining input can hold that many elements of at least {@code
+     * elementBytes} each.
+     */
     int getCount(String what, int elementBytes, int max) {
         int from = at();
         int count = (int) getVarint(what, max);
@@ -62,7 +65,7 @@ final class ByteSource {
         return count;
     }
 
-    /** Where in the array the next bytes begin, which are left as they are. */
+    /** Skips bytes without copying them and returns their offset in the array. */
     int skip(int length, String what) {
         need(length, what);
         at += length;
@@ -73,7 +76,7 @@ final class ByteSource {
         return end - at;
     }
 
-    /** Counted from the start of the source. */
+    /** The offset from the start of the source. */
     int at() {
         return at - start;
     }
@@ -84,7 +87,7 @@ final class ByteSource {
         }
     }
 
-    /** The rules of values are told by the values; here they gain a place. */
+    /** Adds the byte offset to a validation error from a value's constructor. */
     static MalformedRecordException malformed(IllegalArgumentException rule, int at) {
         return malformed(String.valueOf(rule.getMessage()), at);
     }

@@ -3,74 +3,81 @@ package io.kvcluster.node.version;
 import io.kvcluster.node.command.Limits;
 
 /**
- * How versions of one key meet. {@link #merge} is commutative, associative and idempotent, so replicas that saw the same records
- * in any order, some of them twice, hold the same. Stateless.
+ * Merges the versions of one key. {@link #merge} is commutative, associative and idempotent, so replicas converge
+ * regardless of message order and duplication. Stateless.
  */
 public sealed interface ConflictPolicy permits LastWriterWins, Siblings {
     ConflictPolicy LAST_WRITER_WINS = new LastWriterWins();
     ConflictPolicy SIBLINGS = new Siblings();
 
-    /** By its name in the ring. @throws IllegalArgumentException for a name that is not known */
+    /**
+     * Looks up a policy by its name in the ring.
+     *
+     * @throws IllegalArgumentException if the name is unknown
+     */
     static ConflictPolicy named(String name) {
         return switch (name) {
             case "LastWriterWins" -> LAST_WRITER_WINS;
-            // Custom stores as Siblings does; what its resolver makes of them is the coordinator's business
+            // Custom stores siblings; the coordinator applies the resolver
             case "Siblings", "Custom" -> SIBLINGS;
             default ->
                 throw new IllegalArgumentException(
-                        "conflict policy " + name + ": LastWriterWins, Siblings or Custom is allowed");
+                        "conflict policy is " + name + ", but must be LastWriterWins, Siblings or Custom");
         };
     }
 
-    /**
-     * Joins what two replicas know of a key. Never refuses.
-     */
+    /** Merges two replicas' records of a key. Never fails. */
     Merged merge(KeyRecord left, KeyRecord right);
 
     /**
-     * As {@link #merge(KeyRecord, KeyRecord)}, but knows of the current record only what the index keeps, so that most arriving
-     * records need no read of the old value.
+     * Like {@link #merge(KeyRecord, KeyRecord)}, but uses only the indexed metadata of the current record, so that most
+     * merges need no disk read.
      */
     MetaMerge merge(RecordMeta current, KeyRecord incoming);
 
     /**
-     * What a client's write makes of the record that its coordinator holds.
+     * Applies a client's write to the coordinator's record.
      *
-     * @param current the coordinator's record, {@link KeyRecord#EMPTY} for a new key
-     * @param added the write; its stamp must exceed every stamp of {@code current} and {@code seen}
-     * @param seen the context that the client gave, empty for none
-     * @throws IllegalArgumentException when the stamp does not exceed them: the caller has a bug
+     * @param current the coordinator's record, or {@link KeyRecord#EMPTY} for a new key
+     * @param added the write; its timestamp must exceed every timestamp in {@code current} and {@code seen}
+     * @param seen the client's context; empty for none
+     * @throws IllegalArgumentException if the timestamp is too low, which is a bug in the caller
      */
     Write write(KeyRecord current, Sibling added, Context seen);
 
-    /** What a reader sees: under last-writer-wins at most one sibling, also of a record that was written under another policy. */
+    /**
+     * The record as a reader sees it. Last-writer-wins returns at most one sibling, even if the record was written
+     * under another policy.
+     */
     KeyRecord view(KeyRecord record);
 
     /**
-     * @param discarded siblings that were dropped although the kept ones had not seen them: lost updates, which only
-     *     last-writer-wins makes
-     * @param dotReused two writes bore one dot: a store stamped twice, which is a broken invariant to be counted and told
+     * @param discarded concurrent siblings that were dropped; only last-writer-wins loses updates this way
+     * @param dotReused two different writes have the same dot, which violates an invariant and must be reported
      */
     record Merged(KeyRecord record, int discarded, boolean dotReused) {}
 
-    /** What the index alone can tell of a merge. */
+    /** The result of a merge that used only the current record's metadata. */
     sealed interface MetaMerge {
-        /** Nothing to write: the current record holds all that the incoming one says. */
+        /** The current record already includes the incoming one, so there is nothing to write. */
         record CurrentCovers(int discarded) implements MetaMerge {}
 
-        /** The merged record, all of whose values came with the incoming one. */
+        /** The merged record, whose values all come from the incoming record. */
         record IncomingWins(Merged merged) implements MetaMerge {}
 
-        /** The merged record keeps values of the current one: read it, then merge in full. */
+        /** The merged record keeps values of the current one, which must be read for a full merge. */
         record NeedsBoth() implements MetaMerge {}
     }
 
-    /** The end of a client's write. */
+    /** The result of a client's write. */
     sealed interface Write {
-        /** @param manySiblings more than {@link Limits#SIBLINGS_WARN}: clients write without the context they read */
+        /**
+         * @param manySiblings more than {@link Limits#SIBLINGS_WARN} siblings, a sign that clients write without a
+         *     context
+         */
         record Written(KeyRecord record, boolean manySiblings) implements Write {}
 
-        /** It would leave more siblings than {@link Limits#SIBLINGS}, or more bytes than {@link Limits#SIBLINGS_BYTES}. */
+        /** The write would exceed {@link Limits#SIBLINGS} or {@link Limits#SIBLINGS_BYTES}. */
         record TooManySiblings(int siblings, long bytes) implements Write {}
     }
 }

@@ -4,11 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which dots of a key were seen: for each actor all up to a stamp. That is sound because records travel whole, so whoever saw
- * one dot of an actor on the key saw, or saw superseded, every earlier one. Immutable, its entries sorted by actor.
+ * A version vector: for each actor, the highest timestamp seen on the key. One timestamp per actor suffices because
+ * records are replicated whole, so a replica that has seen a dot has also seen or superseded the actor's earlier dots.
+ * Immutable; entries are sorted by actor.
  */
 public final class Context {
-    /** One entry per incarnation of a store that ever wrote the key; a merge must never be refused, so this is out of reach. */
+    /**
+     * There is one entry per store incarnation that ever wrote the key. A merge must never fail, so the limit is far
+     * above any real count.
+     */
     public static final int MAX_ENTRIES = 32_768;
 
     public static final Context EMPTY = new Context(List.of());
@@ -32,7 +36,9 @@ public final class Context {
         this.entries = entries;
     }
 
-    /** @throws IllegalArgumentException unless the actors ascend strictly and are at most {@link #MAX_ENTRIES} */
+    /**
+     * @throws IllegalArgumentException unless the actors are strictly ascending and number at most {@link #MAX_ENTRIES}
+     */
     public static Context of(List<Entry> entries) {
         if (entries.size() > MAX_ENTRIES) {
             throw new IllegalArgumentException(
@@ -48,12 +54,12 @@ public final class Context {
         return new Context(List.copyOf(entries));
     }
 
-    /** The least context that covers a dot. */
+    /** The smallest context that covers the dot. */
     public static Context of(Dot dot) {
         return new Context(List.of(new Entry(dot.actor(), dot.hlc())));
     }
 
-    /** Sorted by actor, each once. */
+    /** Sorted by actor, without duplicates. */
     public List<Entry> entries() {
         return entries;
     }
@@ -67,9 +73,9 @@ public final class Context {
         return seenOf(dot.actor()) >= dot.hlc();
     }
 
-    /** Whether everything the other has seen was seen here. */
+    /** Whether this context covers every dot that the other covers. */
     public boolean covers(Context other) {
-        for (int i = 0; i < other.entries.size(); i++) { // each operation comes here often: an iterator less each time
+        for (int i = 0; i < other.entries.size(); i++) { // hot path: avoid allocating an iterator
             Entry entry = other.entries.get(i);
             if (seenOf(entry.actor()) < entry.hlc()) {
                 return false;
@@ -78,13 +84,13 @@ public final class Context {
         return true;
     }
 
-    /** The greatest stamp of the actor that was seen; 0 for none. */
+    /** The actor's highest timestamp; 0 for none. */
     public long seenOf(Actor actor) {
         int at = indexOf(actor);
         return at < 0 ? 0 : entries.get(at).hlc();
     }
 
-    /** Where the actor's entry is; negative when it has none. */
+    /** The position of the actor's entry; negative if there is none. */
     int indexOf(Actor actor) {
         int low = 0;
         int high = entries.size() - 1;
@@ -103,7 +109,7 @@ public final class Context {
         return -1;
     }
 
-    /** The greatest stamp of any dot that is covered; 0 when none is. */
+    /** The highest timestamp of any actor; 0 if the context is empty. */
     public long greatestHlc() {
         long greatest = 0;
         for (int i = 0; i < entries.size(); i++) {
@@ -112,7 +118,7 @@ public final class Context {
         return greatest;
     }
 
-    /** What both together have seen: the greater stamp of each actor. */
+    /** The union of both contexts: the higher timestamp for each actor. */
     public Context merge(Context other) {
         if (covers(other)) {
             return this;
@@ -140,7 +146,6 @@ public final class Context {
         return of(merged);
     }
 
-    /** This and one dot more. */
     public Context with(Dot dot) {
         return isEmpty() ? of(dot) : merge(of(dot));
     }

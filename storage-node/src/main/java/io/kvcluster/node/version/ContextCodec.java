@@ -3,8 +3,8 @@ package io.kvcluster.node.version;
 import java.util.List;
 
 /**
- * A context as bytes: the number of entries as varint, then per entry, in the order of actors, store id (8 bytes), incarnation
- * (varint), stamp (8 bytes).
+ * Encodes a context: the entry count (varint), then for each entry in actor order the store ID (8 bytes), incarnation
+ * (varint) and timestamp (8 bytes).
  */
 final class ContextCodec {
     static final int MIN_ENTRY_BYTES = Long.BYTES + 1 + Long.BYTES;
@@ -36,7 +36,7 @@ final class ContextCodec {
         int count = in.getCount("number of context entries", MIN_ENTRY_BYTES, Context.MAX_ENTRIES);
         try {
             if (count == 1) {
-                return Context.of(List.of(entry(in))); // the usual case, without an array for it
+                return Context.of(List.of(entry(in))); // the common case needs no array
             }
             Context.Entry[] entries = new Context.Entry[count];
             for (int i = 0; i < count; i++) {
@@ -51,7 +51,7 @@ final class ContextCodec {
     private static Context.Entry entry(ByteSource in) {
         long storeId = in.get64("store id");
         int incarnation = (int) in.getVarint("incarnation", MAX_UINT32);
-        long hlc = in.get64("context stamp");
+        long hlc = in.get64("context timestamp");
         return new Context.Entry(new Actor(storeId, incarnation), hlc);
     }
 }

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A context in the hands of a client, who gives it back with the write that builds on what it read. Opaque to it, and not to be
- * believed: cluster, key, stamps and checksum are checked here, its stores against ring and record. First byte 1 for this form, then a hash of the cluster id
- * (8 bytes), a hash of the key (8 bytes), the context, CRC32C of all before (4 bytes).
+ * The opaque form of a context that a client receives with a read and returns with its next write. Tokens are
+ * untrusted: this class checks the checksum, cluster, key and timestamps, and callers check the stores against the ring
+ * and the record.
+ *
+ * <p>Format: version 1 (1 byte), hash of the cluster ID (8 bytes), hash of the key (8 bytes), the context, CRC32C of
+ * the preceding bytes (4 bytes).
  */
 public final class ContextToken {
     private static final int FORM_V1 = 1;
@@ -24,25 +27,24 @@ public final class ContextToken {
 
     private record ClusterHash(String clusterId, long hash) {}
 
-    /** A process serves one cluster, and hashes its name once. */
+    /** A process serves one cluster, so the hash of its ID is cached. */
     private static volatile ClusterHash latest =
             new ClusterHash("", new Hash64().add(new byte[0]).value());
 
     private ContextToken() {}
 
-    /** What a token turned out to be. */
     public sealed interface Decoded {}
 
     public record Valid(Context context) implements Decoded {}
 
-    /** @param why a sentence for the client */
+    /** @param why an error message for the client */
     public record Invalid(String why) implements Decoded {}
 
     /**
-     * The token of a context, at most {@link Limits#CONTEXT_TOKEN_BYTES}. A context that is larger loses the entries with the
-     * smallest stamps: a write with it supersedes less, so siblings stay that could have gone, but none goes that should stay.
+     * Encodes a context in at most {@link Limits#CONTEXT_TOKEN_BYTES}. A larger context loses its oldest entries. That
+     * is safe: a write with the token supersedes fewer siblings, never more.
      *
-     * @param clusterId of the ring, a UUID
+     * @param clusterId the ring's cluster UUID
      */
     public static byte[] encode(String clusterId, Key key, Context context) {
         Context fitting = fitting(context);
@@ -56,9 +58,9 @@ public final class ContextToken {
     }
 
     /**
-     * Checks and reads a token. No bytes are no context.
+     * Validates and decodes a token. An empty token is an empty context.
      *
-     * @param now the coordinator's {@link HlcClock#now()}: nobody can have seen a later stamp
+     * @param now the coordinator's {@link HlcClock#now()}; a valid token cannot contain a later timestamp
      */
     public static Decoded decode(byte[] token, String clusterId, Key key, long now) {
         if (token.length == 0) {
@@ -69,36 +71,36 @@ public final class ContextToken {
                     "context has " + token.length + " bytes, at most " + Limits.CONTEXT_TOKEN_BYTES + " are allowed");
         }
         if (token.length <= HEAD_BYTES + CRC_BYTES) {
-            return new Invalid("context has " + token.length + " bytes, which is too short to be one");
+            return new Invalid("context has " + token.length + " bytes, which is too short for a context token");
         }
         int end = token.length - CRC_BYTES;
         if (ByteBuffer.wrap(token, end, CRC_BYTES).getInt() != crc(token, end)) {
-            return new Invalid("context is damaged: its checksum is wrong");
+            return new Invalid("context is corrupt: checksum mismatch");
         }
         try {
             return decodeBody(new ByteSource(token, 0, end), clusterId, key, now);
         } catch (MalformedRecordException e) {
-            return new Invalid("context cannot be read: " + e.getMessage());
+            return new Invalid("context is malformed: " + e.getMessage());
         }
     }
 
     private static Decoded decodeBody(ByteSource in, String clusterId, Key key, long now) {
         int form = in.get8("form");
         if (form != FORM_V1) {
-            return new Invalid("context has form " + form + ", this version knows " + FORM_V1);
+            return new Invalid("context has format version " + form + ", but this release supports only " + FORM_V1);
         }
         if (in.get64("cluster") != hashOf(clusterId)) {
-            return new Invalid("context was given by another cluster");
+            return new Invalid("context was issued by another cluster");
         }
         if (in.get64("key") != hashOf(key)) {
-            return new Invalid("context was given for another key");
+            return new Invalid("context was issued for another key");
         }
         Context context = ContextCodec.decode(in);
         in.requireEnd();
         for (Context.Entry entry : context.entries()) {
             if (entry.hlc() > now) {
-                return new Invalid("context has the stamp " + Hlc.text(entry.hlc()) + ", which lies ahead of "
-                        + Hlc.text(now) + ", the present");
+                return new Invalid("context has timestamp " + Hlc.text(entry.hlc())
+                        + ", which is later than the current time " + Hlc.text(now));
             }
         }
         return new Valid(context);

@@ -1,9 +1,9 @@
 package io.kvcluster.node.version;
 
 /**
- * Names one write on a key, for ever. The order (stamp, then actor) is the one by which the last writer wins.
+ * Permanently identifies one write of a key. Last-writer-wins orders dots by timestamp, then by actor.
  *
- * @param hlc the stamp, greater than 0
+ * @param hlc the HLC timestamp, greater than 0
  */
 public record Dot(long hlc, Actor actor) implements Comparable<Dot> {
     public Dot {

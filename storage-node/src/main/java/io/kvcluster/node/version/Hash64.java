@@ -1,8 +1,8 @@
 package io.kvcluster.node.version;
 
 /**
- * A hash of a sequence of words, the same in every JVM: each word is mixed in by the finalizer of SplitMix64 (Steele et al.,
- * 2014, with Stafford's constants). Against accidents, not against enemies.
+ * A non-cryptographic hash that is stable across releases and JVMs. Each word is mixed with the SplitMix64 finalizer
+ * (Steele et al., 2014, with Stafford's constants).
  */
 final class Hash64 {
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
@@ -18,12 +18,12 @@ final class Hash64 {
         return add(dot.hlc(), dot.actor());
     }
 
-    /** As {@link #add(Dot)}. */
+    /** Equivalent to {@link #add(Dot)}. */
     Hash64 add(long hlc, Actor actor) {
         return add(hlc).add(actor.storeId()).add(actor.incarnation());
     }
 
-    /** The length, then eight bytes a word, the last one filled up with zeros. */
+    /** Adds the length, then the bytes in words of eight; the last word is padded with zeros. */
     Hash64 add(byte[] bytes) {
         add(bytes.length);
         long word = 0;

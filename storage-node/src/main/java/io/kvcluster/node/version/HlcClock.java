@@ -4,28 +4,28 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * A hybrid logical clock: each stamp is greater than every stamp it gave or saw before, and near the wall clock when that is
- * ahead. It gives no stamp above its <em>ceiling</em>, which the owner raises after it made the reservation durable; so a restarted
- * store, which begins above everything it ever reserved, never gives a stamp twice.
+ * A hybrid logical clock. Each timestamp exceeds all that the clock issued or observed before, and follows the wall
+ * clock when that is ahead. No timestamp exceeds the <em>ceiling</em>, which the owner raises after making a
+ * reservation durable. A restarted store starts above its last reservation, so it never reuses a timestamp.
  *
- * <p>Each stamp ends with the number that its store has among the members, so that two stores that stamp one key at one moment
- * never give it one stamp (ADR 24). That leaves {@link #PER_MILLI} stamps for a millisecond. Has one owner; not thread-safe.
+ * <p>Each timestamp ends with its store's member suffix, so two stores never issue the same timestamp for a key (ADR
+ * 24). That leaves {@link #PER_MILLI} timestamps per millisecond. Not thread-safe.
  */
 public final class HlcClock {
     /**
-     * How far ahead of now a reservation reaches. A store that starts again begins above its last reservation; so this, with
-     * the offset of its wall clock, must stay below what peers accept ({@link io.kvcluster.node.command.Limits#MAX_CLOCK_OFFSET_MILLIS}),
-     * or they would refuse it until their clocks caught up.
+     * How far a reservation extends into the future. A restarted store starts above its last reservation, so this value
+     * plus the clock offset must stay below {@link io.kvcluster.node.command.Limits#MAX_CLOCK_OFFSET_MILLIS}. Otherwise
+     * peers would refuse the store until their clocks caught up.
      */
     public static final long RESERVE_MILLIS = 500;
 
-    /** A new reservation is wanted when less than this is left of the last. */
+    /** A reservation is renewed when less than this remains. */
     public static final long RENEW_MILLIS = RESERVE_MILLIS / 2;
 
-    /** Stamps that end alike are so far apart. */
+    /** The distance between consecutive timestamps with the same suffix. */
     public static final int STEP = Hlc.ENDINGS;
 
-    /** Stamps of one clock in a millisecond; one that gives more runs ahead of the wall clock. */
+    /** Timestamps per millisecond. A clock that issues more runs ahead of the wall clock. */
     public static final int PER_MILLI = (Hlc.MAX_COUNTER + 1) / STEP;
 
     private final LongSupplier wallMillis;
@@ -34,8 +34,8 @@ public final class HlcClock {
     private long asked;
 
     /**
-     * @param wallMillis milliseconds since 1970; may jump, stand or go back
-     * @param floor no stamp at or below it is given; also the first ceiling, so that a reservation comes before the first stamp
+     * @param wallMillis epoch milliseconds; may jump, stall or go backward
+     * @param floor all timestamps exceed it; it is also the initial ceiling, so the first timestamp needs a reservation
      */
     public HlcClock(LongSupplier wallMillis, long floor) {
         requireStamp(floor);
@@ -46,14 +46,14 @@ public final class HlcClock {
     }
 
     /**
-     * A stamp for a write; empty when the ceiling is reached and {@link #reserved} must come first.
+     * Issues a timestamp, or returns empty if the ceiling is reached and {@link #reserved} must be called first.
      *
-     * @param ending of the stamp, 0..{@link Hlc#ENDINGS} - 1: no other store that may stamp the same keys has it
+     * @param ending this store's member suffix, 0..{@link Hlc#ENDINGS} - 1
      */
     public OptionalLong next(int ending) {
         long next = Hlc.endingWith(ending, Math.max(last + 1, wall()));
         if (next > ceiling) {
-            // A late reservation makes stamps lag behind the wall clock, which harms nobody, before it stops them.
+            // If the reservation is late, lag behind the wall clock instead of blocking writes.
             next = Hlc.endingWith(ending, last + 1);
         }
         if (next > ceiling) {
@@ -63,30 +63,30 @@ public final class HlcClock {
         return OptionalLong.of(next);
     }
 
-    /** Whether {@link #next} gives a stamp now, whatever its ending. */
+    /** Whether {@link #next} can issue a timestamp now, with any suffix. */
     public boolean isReady() {
         return ceiling - last >= STEP;
     }
 
-    /** Moves past a stamp that is known to be sound: of the own log, or already judged. */
+    /** Advances past a trusted timestamp: one from the local log, or one that was already validated. */
     public void observe(long stamp) {
         requireStamp(stamp);
         last = Math.max(last, stamp);
     }
 
-    /** The time for decisions and for the head of a message: no stamp given or seen is greater, and none is used up. */
+    /** The current HLC time, without issuing a timestamp. No issued or observed timestamp is higher. */
     public long now() {
         return Math.max(last, wall());
     }
 
-    /** The greatest stamp given or seen. */
+    /** The highest timestamp issued or observed. */
     public long last() {
         return last;
     }
 
     /**
-     * What the owner should now make durable and then tell to {@link #reserved}; empty when enough is reserved or asked for.
-     * Ask after each stamp and each observation.
+     * The reservation that the owner should make durable and pass to {@link #reserved}; empty if enough is reserved or
+     * requested. Call after issuing or observing a timestamp.
      */
     public OptionalLong reservationWanted() {
         long now = now();
@@ -97,7 +97,7 @@ public final class HlcClock {
         return OptionalLong.of(asked);
     }
 
-    /** The reservation is durable: stamps up to and including it may be given. A smaller one than before changes nothing. */
+    /** Raises the ceiling to a durable reservation. A lower value than before is ignored. */
     public void reserved(long upTo) {
         requireStamp(upTo);
         ceiling = Math.max(ceiling, upTo);
@@ -109,7 +109,7 @@ public final class HlcClock {
 
     private static void requireStamp(long stamp) {
         if (stamp < 0) {
-            throw new IllegalArgumentException("HLC " + stamp + ": a stamp is never negative");
+            throw new IllegalArgumentException("HLC " + stamp + ": a timestamp must not be negative");
         }
     }
 }

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All that a replica knows of a key. Compared byte by byte; immutable.
+ * A replica's complete state of one key. Immutable, and compared by content.
  *
- * @param generation who decides on the key: 0 its replicas, or {@link #FENCED}, {@link #OWNED}, {@link #RELEASED}
- * @param siblings greatest dot first, each dot once; none only in {@link #EMPTY} and in what a merge left empty
- * @param context covers the dot of each sibling, and every dot that they superseded
+ * @param generation which protocol controls the key
+ * @param siblings distinct dots in descending order; empty only in {@link #EMPTY} and after a merge that removed all
+ * @param context covers every sibling's dot and every dot that they superseded
  */
 public record KeyRecord(int generation, List<Sibling> siblings, Context context) {
-    /** A key that was never written: merging with it changes nothing. */
+    /** A key that was never written. The identity element of a merge. */
     public static final KeyRecord EMPTY = new KeyRecord(0, List.of(), Context.EMPTY);
 
     /** The partition's group is taking the key over: this replica takes no write of a quorum any more. Never leaves the replica. */
@@ -40,19 +40,19 @@ public record KeyRecord(int generation, List<Sibling> siblings, Context context)
         return owner == generation ? this : new KeyRecord(owner, siblings, context);
     }
 
-    /** The greatest dot; empty when there is no sibling. */
+    /** The highest dot; empty if there are no siblings. */
     public Optional<Dot> greatest() {
         return siblings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(siblings.getFirst().dot());
     }
 
-    /** The greatest stamp that it names: the next stamp on the key must exceed it. */
+    /** The highest timestamp in the record. The key's next timestamp must exceed it. */
     public long greatestHlc() {
         return context.greatestHlc();
     }
 
-    /** Bytes of all values together. */
+    /** The total size of all values. */
     public long valueBytes() {
         long sum = 0;
         for (Sibling sibling : siblings) {
@@ -72,7 +72,7 @@ public record KeyRecord(int generation, List<Sibling> siblings, Context context)
         return new RecordMeta(generation, List.of(metas), context);
     }
 
-    /** As of {@link RecordMeta#digest()}. */
+    /** See {@link RecordMeta#digest()}. */
     public long digest() {
         return meta().digest();
     }

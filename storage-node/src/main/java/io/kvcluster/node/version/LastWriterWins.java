@@ -4,9 +4,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Keeps the sibling of the greatest dot. The merge is a lexicographic join: the greater generation wins whole, then the greater
- * dot wins whole, and only records of one dot join their contexts. The loser's context is not joined in: nobody who wrote the
- * winner had seen it.
+ * Keeps only the sibling with the highest dot. The merge is a lexicographic join: ownership decides first, then the
+ * dot, and only records with the same dot merge their contexts. The loser's context is not merged, because the winner's
+ * author had not seen it.
  */
 record LastWriterWins() implements ConflictPolicy {
     private static final Comparator<Dot> ABSENT_FIRST = Comparator.nullsFirst(Comparator.naturalOrder());
@@ -42,10 +42,11 @@ record LastWriterWins() implements ConflictPolicy {
                     new Merged(view(incoming), discarded(current, incoming.context()), false));
         }
         if (differ(current, offered)) {
-            // One dot for two writes: the full merge keeps the same one everywhere.
+            // Two writes share a dot. The full merge picks the same one on every replica.
             return new MetaMerge.NeedsBoth();
         }
-        // a record of another policy may have older siblings: unless they go here too, replicas would differ for ever
+        // A record written under another policy may have older siblings. Drop them too, or the replicas would never
+        // converge.
         if (current.context().covers(offered.context()) && current.siblings().size() <= 1) {
             return new MetaMerge.CurrentCovers(0);
         }
@@ -68,7 +69,7 @@ record LastWriterWins() implements ConflictPolicy {
                 : new KeyRecord(record.generation(), List.of(record.siblings().getFirst()), record.context());
     }
 
-    /** By owner, then by greatest dot. */
+    /** Compares by ownership, then by highest dot. */
     private static int compare(RecordMeta left, RecordMeta right) {
         int byOwner = Owners.compare(left, right);
         return byOwner != 0

@@ -1,6 +1,9 @@
 package io.kvcluster.node.version;
 
-/** Bytes that are no record, metadata or context. The message says what is wrong and at which byte. */
+/**
+ * Thrown for bytes that are not a valid record, record metadata or context. The message gives the problem and its byte
+ * offset.
+ */
 public final class MalformedRecordException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,10 +1,10 @@
 package io.kvcluster.node.version;
 
-/** Which of two records wins whole, because its owner decided later than that of the other. */
+/** Orders two records by ownership. The record from the later owner replaces the other completely. */
 final class Owners {
     private Owners() {}
 
-    /** Positive when the left one does; 0: their versions decide. */
+    /** Positive if the left record wins, negative if the right one does, and 0 if their versions decide. */
     static int compare(RecordMeta left, RecordMeta right) {
         int mine = left.generation();
         int theirs = right.generation();
@@ -15,7 +15,7 @@ final class Owners {
         if (byStamp != 0) {
             return byStamp;
         }
-        // of one stamp is only what was made of it: the group took it over again, or a replica was fenced with it
+        // With equal timestamps, one record was derived from the released one: by a new promotion, or by a fence.
         return mine == KeyRecord.OWNED || theirs == KeyRecord.OWNED
                 ? Integer.compare(theirs, mine)
                 : Integer.compare(mine, theirs);

@@ -3,11 +3,13 @@ package io.kvcluster.node.version;
 import java.util.List;
 
 /**
- * Records and their metadata as bytes: on disk, in the index and between nodes. First a byte that names form and version, then
- * generation (varint), context ({@link ContextCodec}), number of siblings (varint), then per sibling, greatest dot first: flags,
- * its actor as position in the context (varint), the stamp unless it is the context's own (8 bytes), expiry if any (varint),
- * length of the value unless it is a tombstone (varint), and, in a record, the value. Each value has exactly one form, so equal
- * records are equal bytes.
+ * Encodes records and their metadata for the log, the index and the peer protocol. The encoding is canonical: equal
+ * records have equal bytes.
+ *
+ * <p>Format: type and version (1 byte), ownership (varint), context ({@link ContextCodec}), sibling count (varint).
+ * Then for each sibling, highest dot first: flags, the actor's position in the context (varint), the timestamp unless
+ * it equals the context's (8 bytes), the expiry if any (varint), the value length unless it is a tombstone (varint),
+ * and, in a record, the value.
  */
 public final class RecordCodec {
     private static final int FORM = 0xf0;
@@ -16,7 +18,10 @@ public final class RecordCodec {
     private static final int META_V1 = 0x21;
     private static final int TOMBSTONE = 1;
     private static final int EXPIRES = 2;
-    /** The usual case, and eight bytes less for each key in the index: the sibling is its actor's latest dot. */
+    /**
+     * The sibling is its actor's latest dot, so its timestamp is omitted. This common case saves eight bytes per key in
+     * the index.
+     */
     private static final int LATEST_OF_ACTOR = 4;
 
     private static final int ALL_FLAGS = TOMBSTONE | EXPIRES | LATEST_OF_ACTOR;
@@ -30,7 +35,7 @@ public final class RecordCodec {
         return bytes;
     }
 
-    /** From {@code at} on, into {@link #encodedBytes} of an array that has as many there. */
+    /** Writes {@link #encodedBytes} bytes at the offset. The array must be large enough. */
     public static void encode(KeyRecord record, byte[] into, int at) {
         ByteSink out = new ByteSink(into, at);
         head(RECORD_V1, record.generation(), record.context(), record.siblings().size(), out);
@@ -54,7 +59,7 @@ public final class RecordCodec {
         return out.toBytes();
     }
 
-    // exactly what will be written, so that each array is made once
+    // The exact size, so that each array is allocated once.
 
     public static int encodedBytes(KeyRecord record) {
         long bytes = headBytes(
@@ -73,7 +78,7 @@ public final class RecordCodec {
                 + ByteSink.varintBytes(siblings);
     }
 
-    /** Without its value. */
+    /** Excludes the value. */
     private static long siblingBytes(SiblingMeta sibling, Context context) {
         Dot dot = sibling.dot();
         return 1L
@@ -83,12 +88,15 @@ public final class RecordCodec {
                 + (sibling.tombstone() ? 0 : ByteSink.varintBytes(sibling.valueBytes()));
     }
 
-    /** @param bytes not to be changed any more: the record is made of them. @throws MalformedRecordException unless they are what {@link #encode} makes */
+    /**
+     * @param bytes shared with the record, so the caller must not modify them
+     * @throws MalformedRecordException if they are not the output of {@link #encode}
+     */
     public static KeyRecord decode(byte[] bytes) {
         return decode(bytes, 0, bytes.length);
     }
 
-    /** The same, of a part of an array. */
+    /** Decodes a slice of an array. */
     public static KeyRecord decode(byte[] bytes, int start, int length) {
         ByteSource in = new ByteSource(bytes, start, start + length);
         int generation = generation(RECORD_V1, "a record", in);
@@ -106,7 +114,7 @@ public final class RecordCodec {
         }
     }
 
-    /** @throws MalformedRecordException unless the bytes are what {@link #encode(RecordMeta)} makes */
+    /** @throws MalformedRecordException if the bytes are not the output of {@link #encode(RecordMeta)} */
     public static RecordMeta decodeMeta(byte[] bytes) {
         ByteSource in = new ByteSource(bytes, 0, bytes.length);
         int generation = generation(META_V1, "record metadata", in);
@@ -121,7 +129,7 @@ public final class RecordCodec {
         }
     }
 
-    /** Whether encoded metadata says {@link KeyRecord#FENCED} or {@link KeyRecord#OWNED}. */
+    /** Whether encoded metadata has any ownership other than leaderless, without decoding it. */
     public static boolean hasOwner(byte[] meta) {
         return meta.length > 1 && meta[0] == META_V1 && meta[1] != 0;
     }
@@ -185,14 +193,14 @@ public final class RecordCodec {
         }
         Context.Entry entry = context.entries().get(entryIndex(context, in));
         boolean latest = (flags & LATEST_OF_ACTOR) != 0;
-        long hlc = latest ? entry.hlc() : in.get64("sibling stamp");
+        long hlc = latest ? entry.hlc() : in.get64("sibling timestamp");
         if (!latest && hlc == entry.hlc()) {
-            throw ByteSource.malformed("sibling stamp is written out although it is the context's", start);
+            throw ByteSource.malformed("sibling timestamp is encoded although it equals the context's", start);
         }
         boolean tombstone = (flags & TOMBSTONE) != 0;
         long expiry = (flags & EXPIRES) == 0 ? 0 : in.getVarint("expiry", Hlc.MAX_MILLIS);
         if (expiry == 0 && (flags & EXPIRES) != 0) {
-            throw ByteSource.malformed("expiry is written out although there is none", start);
+            throw ByteSource.malformed("expiry is encoded although it is 0", start);
         }
         int valueBytes = tombstone ? 0 : (int) in.getVarint("value length", Integer.MAX_VALUE);
         try {

@@ -3,7 +3,10 @@ package io.kvcluster.node.version;
 import java.util.List;
 import java.util.Optional;
 
-/** A record without its values: what the index keeps, and enough to decide whether an arriving record says anything new. */
+/**
+ * A record without its values. The index stores it, and it is usually enough to decide whether an incoming record is
+ * new.
+ */
 public record RecordMeta(int generation, List<SiblingMeta> siblings, Context context) {
     public static final RecordMeta EMPTY = new RecordMeta(0, List.of(), Context.EMPTY);
 
@@ -13,19 +16,19 @@ public record RecordMeta(int generation, List<SiblingMeta> siblings, Context con
         siblings = copy;
     }
 
-    /** The greatest dot; empty when there is no sibling. */
+    /** The highest dot; empty if there are no siblings. */
     public Optional<Dot> greatest() {
         return siblings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(siblings.getFirst().dot());
     }
 
-    /** The greatest stamp that it names: the next stamp on the key must exceed it. */
+    /** The highest timestamp in the record. The key's next timestamp must exceed it. */
     public long greatestHlc() {
         return context.greatestHlc();
     }
 
-    /** The latest expiry at or before {@code nowMillis}, of an HLC; 0 when nothing has expired by then. */
+    /** The latest expiry at or before the HLC time {@code nowMillis}; 0 if no sibling has expired. */
     public long expiredBy(long nowMillis) {
         long latest = 0;
         for (SiblingMeta sibling : siblings) {
@@ -36,7 +39,7 @@ public record RecordMeta(int generation, List<SiblingMeta> siblings, Context con
         return latest;
     }
 
-    /** Bytes of all values together. */
+    /** The total size of all values. */
     public long valueBytes() {
         long sum = 0;
         for (SiblingMeta sibling : siblings) {
@@ -46,8 +49,8 @@ public record RecordMeta(int generation, List<SiblingMeta> siblings, Context con
     }
 
     /**
-     * 64 bits over generation, dots and context: replicas whose digests of a key are equal hold the same. Part of the wire
-     * contract, so the same in every version and JVM.
+     * A 64-bit hash of the ownership, dots and context. Replicas with equal digests hold the same record. It is part of
+     * the peer protocol and must not change between releases.
      */
     public long digest() {
         Hash64 hash = new Hash64().add(generation).add(siblings.size());

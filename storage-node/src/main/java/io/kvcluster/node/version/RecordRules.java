@@ -3,7 +3,7 @@ package io.kvcluster.node.version;
 import java.util.List;
 import java.util.function.Function;
 
-/** What holds for every record, with or without its values. */
+/** Checks the invariants that records and their metadata share. */
 final class RecordRules {
     private RecordRules() {}
 

@@ -3,20 +3,23 @@ package io.kvcluster.node.version;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** What one write left: a value or a tombstone. */
+/** The result of one write: a value or a tombstone. */
 public final class Sibling {
     private static final byte[] NO_BYTES = {};
 
     private final SiblingMeta meta;
-    /** The value lies in here, alone or within an encoded record: most replicas only store that, and never look at the value. */
+    /**
+     * Contains the value, alone or inside an encoded record. Most replicas only store the record and never extract the
+     * value.
+     */
     private final byte[] holder;
 
     private final int start;
     private byte @Nullable [] value;
 
     /**
-     * @param value not copied and not to be changed; of no bytes for a tombstone
-     * @param expiryMillis since 1970, from when on it counts as a tombstone; 0 for never
+     * @param value shared, so the caller must not modify it; empty for a tombstone
+     * @param expiryMillis epoch milliseconds from which the value counts as a tombstone; 0 for never
      */
     public Sibling(Dot dot, byte[] value, boolean tombstone, long expiryMillis) {
         if (tombstone && value.length > 0) {
@@ -28,7 +31,7 @@ public final class Sibling {
         this.value = value;
     }
 
-    /** @param record not to be changed */
+    /** @param record shared, so the caller must not modify it */
     Sibling(SiblingMeta meta, byte[] record, int start) {
         this.meta = meta;
         this.holder = record;
@@ -40,7 +43,9 @@ public final class Sibling {
         return new Sibling(dot, value, false, 0);
     }
 
-    /** A value that counts as a tombstone from {@code expiryMillis} on; what lies beyond the end of time is brought to it. */
+    /**
+     * A value that counts as a tombstone from {@code expiryMillis} on. The expiry is capped at the highest HLC time.
+     */
     public static Sibling expiring(Dot dot, byte[] value, long expiryMillis) {
         return new Sibling(dot, value, false, Math.min(expiryMillis, Hlc.MAX_MILLIS));
     }
@@ -53,7 +58,7 @@ public final class Sibling {
         return meta.dot();
     }
 
-    /** Not to be changed. */
+    /** The caller must not modify the result. */
     public byte[] value() {
         byte[] own = value;
         if (own == null) {
@@ -63,7 +68,7 @@ public final class Sibling {
         return own;
     }
 
-    /** Has the value's bytes from {@link #start} on. Not to be changed. */
+    /** An array that contains the value at {@link #start}. The caller must not modify it. */
     public byte[] holder() {
         return holder;
     }
@@ -80,12 +85,12 @@ public final class Sibling {
         return meta.tombstone();
     }
 
-    /** Since 1970; 0 for never. */
+    /** Epoch milliseconds; 0 for never. */
     public long expiryMillis() {
         return meta.expiryMillis();
     }
 
-    /** Whether a reader whose time is {@code nowMillis} (of its HLC) sees a value. */
+    /** Whether the value is visible at the HLC time {@code nowMillis}. */
     public boolean isLive(long nowMillis) {
         return !tombstone() && (expiryMillis() == 0 || nowMillis < expiryMillis());
     }
@@ -99,8 +104,8 @@ public final class Sibling {
     }
 
     /**
-     * One dot names one write, so two siblings of one dot are equal, unless a stamp was used twice. Then every replica must
-     * still keep the same one: the greater by this order.
+     * Siblings with the same dot are equal unless a timestamp was reused. In that case this order makes every replica
+     * keep the same one.
      */
     static int compareOfOneDot(Sibling left, Sibling right) {
         int order = Boolean.compare(left.tombstone(), right.tombstone());

@@ -3,8 +3,8 @@ package io.kvcluster.node.version;
 /**
  * A sibling without its value.
  *
- * @param expiryMillis since 1970; 0 for never
- * @param valueBytes length of the value; 0 for a tombstone
+ * @param expiryMillis epoch milliseconds; 0 for never
+ * @param valueBytes the value's length; 0 for a tombstone
  */
 public record SiblingMeta(Dot dot, boolean tombstone, long expiryMillis, int valueBytes) {
     public SiblingMeta {

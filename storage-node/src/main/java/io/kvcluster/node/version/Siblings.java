@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps every version that no other one superseded: dotted version vectors. Of two records of one generation a sibling stays
- * when both have it, or when the other's context does not cover it. A greater generation wins whole.
+ * Keeps all concurrent versions, using dotted version vectors. With equal ownership, a sibling survives if both records
+ * have it or the other record's context does not cover it. Otherwise the record of the later owner wins completely.
  */
 record Siblings() implements ConflictPolicy {
 
@@ -59,7 +59,7 @@ record Siblings() implements ConflictPolicy {
         for (SiblingMeta mine : current.siblings()) {
             SiblingMeta twin = find(offered, mine.dot());
             if (twin != null && !twin.equals(mine)) {
-                // One dot for two writes: the full merge keeps the same one everywhere.
+                // Two writes share a dot. The full merge picks the same one on every replica.
                 return new MetaMerge.NeedsBoth();
             }
             currentHasMore |= twin == null && !offered.context().covers(mine.dot());
@@ -102,7 +102,7 @@ record Siblings() implements ConflictPolicy {
         return record;
     }
 
-    /** Whether the merge of both is the current record itself. */
+    /** Whether merging the offered record would leave the current one unchanged. */
     private static boolean coversAll(RecordMeta current, RecordMeta offered) {
         if (!current.context().covers(offered.context())) {
             return false;

@@ -1,15 +1,19 @@
 package io.kvcluster.node.version;
 
-/** The rule that every stamp keeps. */
+/** Enforces that a write's timestamp exceeds every timestamp in its context. */
 final class Stamps {
     private Stamps() {}
 
-    /** The context of a record after a write. @throws IllegalArgumentException unless the stamp exceeds all that it covers */
+    /**
+     * Returns the record's context after a write.
+     *
+     * @throws IllegalArgumentException if the write's timestamp is too low
+     */
     static Context after(KeyRecord current, Sibling added, Context seen) {
         Context before = current.context().merge(seen);
         if (added.dot().hlc() <= before.greatestHlc()) {
-            throw new IllegalArgumentException(
-                    "the stamp of " + added.dot() + " must exceed every stamp that its context " + before + " covers");
+            throw new IllegalArgumentException("the timestamp of " + added.dot()
+                    + " must exceed every timestamp that its context " + before + " covers");
         }
         return before.with(added.dot());
     }

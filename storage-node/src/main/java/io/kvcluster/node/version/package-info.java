@@ -1,8 +1,10 @@
 /**
- * What a version of a key is and how versions meet: hybrid logical clocks ({@link io.kvcluster.node.version.HlcClock}), dots
- * that name writes, contexts that say which dots were seen, and the conflict policies that merge records. Pure values, but for
- * the clock, which has one owner. Sources: Kulkarni et al., Logical Physical Clocks (2014); Preguiça et al., Dotted Version
- * Vectors (2010).
+ * Versions of a key and the rules that merge them. A hybrid logical clock ({@link io.kvcluster.node.version.HlcClock})
+ * issues timestamps, a <em>dot</em> identifies one write, a <em>context</em> summarizes the dots that a record has
+ * seen, and a {@link io.kvcluster.node.version.ConflictPolicy} merges records. All types except the clock are
+ * immutable.
+ *
+ * <p>Sources: Kulkarni et al., Logical Physical Clocks (2014); Preguiça et al., Dotted Version Vectors (2010).
  */
 @NullMarked
 package io.kvcluster.node.version;

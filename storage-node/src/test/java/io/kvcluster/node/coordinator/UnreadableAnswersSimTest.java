@@ -83,7 +83,7 @@ class UnreadableAnswersSimTest {
                 .singleElement()
                 .asString()
                 .startsWith(
-                        cluster.nodes.get(1).storeIdText() + " a record of 9 bytes: form 0x6e is not that of a record");
+                        cluster.nodes.get(1).storeIdText() + " invalid record of 9 bytes: form 0x6e is not that of a record");
     }
 
     @Test
@@ -91,7 +91,7 @@ class UnreadableAnswersSimTest {
         put("before");
         spoil(node -> node.number == 1);
         assertThat(put("after")).isInstanceOf(Outcome.Applied.class);
-        assertThat(cluster.unreadable).singleElement().asString().contains("a dot: HLC of a dot is 0");
+        assertThat(cluster.unreadable).singleElement().asString().contains("invalid dot: HLC of a dot is 0");
     }
 
     @Test

@@ -90,7 +90,7 @@ class ConflictPolicyTest {
 
         assertThatThrownBy(() -> named.policy().write(current, value(5, B), Context.EMPTY))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("the stamp of 0+5@0000000000000002/1 must exceed every stamp that its context"
+                .hasMessage("the timestamp of 0+5@0000000000000002/1 must exceed every timestamp that its context"
                         + " [0+5@0000000000000001/1] covers");
         assertThatThrownBy(() -> named.policy().write(current, value(9, A), Context.of(dot(9, B))))
                 .isInstanceOf(IllegalArgumentException.class);

@@ -47,9 +47,9 @@ class ContextTokenTest {
         byte[] token = ContextToken.encode(CLUSTER, KEY, SEEN);
 
         assertThat(ContextToken.decode(token, CLUSTER, Key.of("key2"), 100))
-                .isEqualTo(new ContextToken.Invalid("context was given for another key"));
+                .isEqualTo(new ContextToken.Invalid("context was issued for another key"));
         assertThat(ContextToken.decode(token, CLUSTER.replace('6', '7'), KEY, 100))
-                .isEqualTo(new ContextToken.Invalid("context was given by another cluster"));
+                .isEqualTo(new ContextToken.Invalid("context was issued by another cluster"));
     }
 
     @Test
@@ -58,8 +58,8 @@ class ContextTokenTest {
 
         assertThat(ContextToken.decode(token, CLUSTER, KEY, 100)).isEqualTo(new ContextToken.Valid(SEEN));
         assertThat(ContextToken.decode(token, CLUSTER, KEY, 99))
-                .isEqualTo(
-                        new ContextToken.Invalid("context has the stamp 0+100, which lies ahead of 0+99, the present"));
+                .isEqualTo(new ContextToken.Invalid(
+                        "context has timestamp 0+100, which is later than the current time 0+99"));
     }
 
     @Test
@@ -68,8 +68,7 @@ class ContextTokenTest {
         for (int bit = 0; bit < token.length * 8; bit++) {
             byte[] damaged = token.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
-            assertThat(decode(damaged))
-                    .isEqualTo(new ContextToken.Invalid("context is damaged: its checksum is wrong"));
+            assertThat(decode(damaged)).isEqualTo(new ContextToken.Invalid("context is corrupt: checksum mismatch"));
         }
     }
 
@@ -77,8 +76,7 @@ class ContextTokenTest {
     void tooShortAndTooLongTokensAreRefused() {
         assertThat(decode(new byte[21]))
                 .isEqualTo(new ContextToken.Invalid("context has 21 bytes, which is too short to be one"));
-        assertThat(decode(new byte[22]))
-                .isEqualTo(new ContextToken.Invalid("context is damaged: its checksum is wrong"));
+        assertThat(decode(new byte[22])).isEqualTo(new ContextToken.Invalid("context is corrupt: checksum mismatch"));
         assertThat(decode(new byte[Limits.CONTEXT_TOKEN_BYTES + 1]))
                 .isEqualTo(new ContextToken.Invalid("context has 16385 bytes, at most 16384 are allowed"));
     }
@@ -89,7 +87,7 @@ class ContextTokenTest {
         token[0] = 2;
 
         assertThat(decode(signed(token)))
-                .isEqualTo(new ContextToken.Invalid("context has form 2, this version knows 1"));
+                .isEqualTo(new ContextToken.Invalid("context has format version 2, but this release supports only 1"));
     }
 
     @Test

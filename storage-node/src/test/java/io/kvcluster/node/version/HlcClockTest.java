@@ -147,10 +147,10 @@ class HlcClockTest {
     void nonsenseIsRefused() {
         HlcClock clock = ready(0);
 
-        assertThatThrownBy(() -> clock.observe(-1)).hasMessage("HLC -1: a stamp is never negative");
+        assertThatThrownBy(() -> clock.observe(-1)).hasMessage("HLC -1: a timestamp must not be negative");
         assertThatThrownBy(() -> clock.reserved(-1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new HlcClock(() -> wall, -1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> clock.next(1_024)).hasMessage("ending 1024 of a stamp: 0..1023 is allowed");
+        assertThatThrownBy(() -> clock.next(1_024)).hasMessage("timestamp suffix is 1024, but must be 0..1023");
         assertThatThrownBy(() -> clock.next(-1)).isInstanceOf(IllegalArgumentException.class);
     }
 

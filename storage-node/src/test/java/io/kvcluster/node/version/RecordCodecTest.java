@@ -150,7 +150,7 @@ class RecordCodecTest {
                         + " although it is the context's (byte 21)",
                 "11 00 01 000000000000000a 01 0000000000000101 01 01 00 0000000000000102|the context must cover each"
                         + " sibling, but [0+257@000000000000000a/1] does not cover 0+258@000000000000000a/1 (byte 0)",
-                "11 00 01 000000000000000a 01 0000000000000101 01 07 00 00|expiry is written out although there is none"
+                "11 00 01 000000000000000a 01 0000000000000101 01 07 00 00|expiry is encoded although it is 0"
                         + " (byte 21)",
                 "11 00 01 000000000000000a 01 0000000000000101 01 04 00 ff7f|value needs 16383 bytes, but 0 are left"
                         + " (byte 25)",
