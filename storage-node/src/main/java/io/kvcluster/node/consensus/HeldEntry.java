@@ -7,6 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.peer.Received;
 import io.kvcluster.node.peer.UnreadableException;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -58,7 +59,7 @@ final class HeldEntry {
         this.bytes = bytes;
         this.key = key;
         this.record = record;
-        this.isRelease = record != null && record.generation() == KeyRecord.RELEASED;
+        this.isRelease = record != null && record.ownership() == KeyOwnership.RELEASED;
         this.hasValue = record != null && record.valueBytes() > 0;
         this.encoded = encoded;
     }

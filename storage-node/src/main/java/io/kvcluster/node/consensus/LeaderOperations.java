@@ -11,6 +11,7 @@ import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.ReadListener;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.Hlc;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.MalformedRecordException;
 import io.kvcluster.node.version.RecordCodec;
@@ -206,7 +207,7 @@ final class LeaderOperations {
     private boolean isOwnedInCopy(Key key) {
         Held held = group.copy().known(key);
         RecordMeta meta = held == null ? null : held.meta();
-        return meta != null && meta.generation() == KeyRecord.OWNED;
+        return meta != null && meta.ownership() == KeyOwnership.OWNED;
     }
 
     /** The version of the live value; 0 if there is none. */
@@ -371,8 +372,8 @@ final class LeaderOperations {
             return null;
         }
         RecordMeta meta = held.meta();
-        boolean released = meta != null && meta.generation() == KeyRecord.RELEASED;
-        if (meta != null && (meta.generation() == KeyRecord.OWNED || (released && isOnlyWriter()))) {
+        boolean released = meta != null && meta.ownership() == KeyOwnership.RELEASED;
+        if (meta != null && (meta.ownership() == KeyOwnership.OWNED || (released && isOnlyWriter()))) {
             return meta;
         }
         if (meta == null && isOnlyWriter()) {
@@ -413,10 +414,10 @@ final class LeaderOperations {
                     && !takenOver.containsKey(key)
                     && policies.get().equals(ConflictPolicy.LAST_WRITER_WINS);
             RecordMeta meta = held == null ? null : held.meta();
-            if (may && meta != null && meta.generation() == KeyRecord.OWNED && version(meta) == 0) {
+            if (may && meta != null && meta.ownership() == KeyOwnership.OWNED && version(meta) == 0) {
                 Optional<KeyRecord> gone = group.copy().written(meta, null, Expiry.NEVER);
                 if (gone.isPresent()) {
-                    group.propose(key, gone.get().of(KeyRecord.RELEASED), NOBODY_WAITS);
+                    group.propose(key, gone.get().withOwnership(KeyOwnership.RELEASED), NOBODY_WAITS);
                 } else {
                     whenStampsAreReady(meta, () -> release(key));
                 }
@@ -503,7 +504,7 @@ final class LeaderOperations {
     private Optional<KeyRecord> adopted(KeyRecord merged) {
         return merged.siblings().isEmpty()
                 ? group.copy().written(merged.meta(), null, Expiry.NEVER)
-                : Optional.of(merged.of(KeyRecord.OWNED));
+                : Optional.of(merged.withOwnership(KeyOwnership.OWNED));
     }
 
     /** Retries the waiting operations after the current task. */

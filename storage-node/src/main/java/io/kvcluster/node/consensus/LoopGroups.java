@@ -10,7 +10,7 @@ import io.kvcluster.node.replica.GroupSide;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.Hlc;
-import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
@@ -537,7 +537,7 @@ final class LoopGroups {
     /** Whether the local replica has this version of the key or a later one. */
     boolean holds(int partition, Key key, long version) {
         RecordMeta meta = setup.replicas().get(partition).group().shown(key);
-        return meta != null && meta.generation() == KeyRecord.OWNED && meta.greatestHlc() >= version;
+        return meta != null && meta.ownership() == KeyOwnership.OWNED && meta.greatestHlc() >= version;
     }
 
     /** False while the log is still being loaded, and if this replica has lost entries: an acknowledged write may be missing then. */

@@ -10,6 +10,7 @@ import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.ReadListener;
 import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.proto.peer.FenceRequest;
 import io.kvcluster.proto.peer.PeerMessage;
@@ -183,11 +184,13 @@ final class TakeOver {
                 again(member);
                 return;
             }
-            if (record.generation() != 0 && record.generation() != KeyRecord.FENCED) {
+            if (record.ownership() != KeyOwnership.LEADERLESS && record.ownership() != KeyOwnership.FENCED) {
                 end(listener::outdated); // the group already owned the key, but that entry is not stored here yet
                 return;
             }
-            merged = ConflictPolicy.LAST_WRITER_WINS.merge(merged, record.of(0)).record();
+            merged = ConflictPolicy.LAST_WRITER_WINS
+                    .merge(merged, record.withOwnership(KeyOwnership.LEADERLESS))
+                    .record();
             ownRead |= member.getStoreId().equals(ties.storeId());
             if (isFenced) {
                 fenced.add(member.getStoreId());

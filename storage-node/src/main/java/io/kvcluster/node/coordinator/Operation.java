@@ -7,7 +7,7 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.peer.AnswerListener;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.peer.PeerMessage;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +96,7 @@ abstract class Operation {
     /** Too few replicas are up for the level. That does not matter for a key that the Raft group owns, which needs only a majority. */
     final void refuseUnlessOwned(Outcome tooFewReplicas) {
         RecordMeta meta = replication.local().group().shown(key);
-        if (meta != null && meta.generation() == KeyRecord.OWNED && !execution.isOwned()) {
+        if (meta != null && meta.ownership() == KeyOwnership.OWNED && !execution.isOwned()) {
             leaveToGroup();
         } else {
             finish(tooFewReplicas);

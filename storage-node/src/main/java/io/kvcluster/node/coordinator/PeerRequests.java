@@ -129,7 +129,7 @@ final class PeerRequests {
                         .setStatus(PeerStatus.OK)
                         .setExists(held.meta() != null)
                         .setDigest(held.digest())
-                        .setGeneration(replica.generation(key, held));
+                        .setGeneration(replica.ownership(key, held).code());
                 byte[] encoded = held.encoded();
                 if (encoded != null) {
                     answer.setRecord(UnsafeByteOperations.unsafeWrap(encoded));

@@ -14,6 +14,7 @@ import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.ReadListener;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.Hlc;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.wire.Levels;
 import io.kvcluster.proto.peer.PeerMessage;
@@ -31,16 +32,19 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
     /**
      * One replica's response.
      *
-     * @param generation the key's ownership on that replica
+     * @param ownership the key's ownership on that replica
      * @param record null if the key is absent or only the digest was returned
      */
-    record Copy(long digest, int generation, @Nullable KeyRecord record) {
+    record Copy(
+            long digest, KeyOwnership ownership, @Nullable KeyRecord record) {
         /** Removes the fence, which is local to the replica. */
-        static Copy of(long digest, int generation, @Nullable KeyRecord record) {
+        static Copy of(long digest, KeyOwnership ownership, @Nullable KeyRecord record) {
             return new Copy(
                     digest,
-                    generation,
-                    record != null && record.generation() == KeyRecord.FENCED ? record.of(0) : record);
+                    ownership,
+                    record != null && record.ownership() == KeyOwnership.FENCED
+                            ? record.withOwnership(KeyOwnership.LEADERLESS)
+                            : record);
         }
 
         boolean lacksValues() {
@@ -113,7 +117,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
                 if (bytes != null && record == null) {
                     refused(Refusal.CANNOT_SAY);
                 } else {
-                    arrived(replica, Copy.of(held.digest(), replication.local().generation(key, held), record), whole);
+                    arrived(replica, Copy.of(held.digest(), replication.local().ownership(key, held), record), whole);
                 }
             }
 
@@ -163,7 +167,12 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
     private @Nullable Copy decoded(int replica, ReadAnswer read) {
         ByteString bytes = read.getRecord();
         try {
-            return Copy.of(read.getDigest(), read.getGeneration(), bytes.isEmpty() ? null : Received.record(bytes));
+            KeyOwnership ownership = KeyOwnership.ofCode(read.getGeneration());
+            if (ownership == null) {
+                throw new UnreadableException(
+                        "invalid read response: ownership " + read.getGeneration() + " is not known");
+            }
+            return Copy.of(read.getDigest(), ownership, bytes.isEmpty() ? null : Received.record(bytes));
         } catch (UnreadableException bad) {
             replication.unreadable(replica, bad);
             return null;
@@ -174,7 +183,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
         if (isOver()) {
             return;
         }
-        if (KeyRecord.isOfGroup(copy.generation()) && replication.node().rule().leavesToGroup(quorums.asked())) {
+        if (copy.ownership().requiresLeader() && replication.node().rule().leavesToGroup(quorums.asked())) {
             leaveToGroup(); // a committed write may be only in the Raft logs, which this read does not see
             return;
         }

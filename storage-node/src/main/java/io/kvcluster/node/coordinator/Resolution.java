@@ -112,6 +112,6 @@ final class Resolution {
 
     private static KeyRecord of(KeyRecord record, byte[] value) {
         Sibling one = Sibling.value(record.greatest().orElseThrow(), value);
-        return new KeyRecord(record.generation(), List.of(one), record.context());
+        return new KeyRecord(record.ownership(), List.of(one), record.context());
     }
 }

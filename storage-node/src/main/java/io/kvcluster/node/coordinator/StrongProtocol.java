@@ -5,7 +5,6 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.PartitionReplica;
-import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.ring.Ring;
 import java.util.List;
@@ -59,6 +58,6 @@ final class StrongProtocol implements Protocol {
                 .group()
                 .known(execution.command().key());
         RecordMeta meta = held == null ? null : held.meta();
-        return meta == null || !KeyRecord.isOfGroup(meta.generation());
+        return meta == null || !meta.ownership().requiresLeader();
     }
 }

@@ -36,7 +36,7 @@ final class ValueFetch {
             }
             KeyRecord same = copy.lacksValues() ? valuesOf(copy.digest()) : null;
             if (same != null) {
-                copies[replica] = new QuorumRead.Copy(copy.digest(), copy.generation(), same);
+                copies[replica] = new QuorumRead.Copy(copy.digest(), copy.ownership(), same);
             }
             boolean lacks = copy.lacksValues() && same == null;
             whole += lacks ? 0 : 1;

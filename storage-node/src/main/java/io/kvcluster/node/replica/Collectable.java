@@ -1,7 +1,7 @@
 package io.kvcluster.node.replica;
 
 import io.kvcluster.node.version.Hlc;
-import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.SiblingMeta;
 
@@ -14,12 +14,12 @@ final class Collectable {
 
     /** Whether all versions are tombstones or have an expiry, so that the watermark will eventually pass the record. */
     static boolean mayBecome(RecordMeta meta) {
-        return !KeyRecord.isOfGroup(meta.generation()) && mayEnd(meta);
+        return !meta.ownership().requiresLeader() && mayEnd(meta);
     }
 
     /** Whether the key is Raft-owned and can eventually be released. */
     static boolean mayBeReleased(RecordMeta meta) {
-        return meta.generation() == KeyRecord.OWNED && mayEnd(meta);
+        return meta.ownership() == KeyOwnership.OWNED && mayEnd(meta);
     }
 
     private static boolean mayEnd(RecordMeta meta) {
@@ -45,7 +45,7 @@ final class Collectable {
 
     /** Whether the record can be collected at this watermark. */
     static boolean at(RecordMeta meta, long watermark) {
-        return !KeyRecord.isOfGroup(meta.generation()) && isOver(meta, watermark);
+        return !meta.ownership().requiresLeader() && isOver(meta, watermark);
     }
 
     /** Whether every version is deleted or expired at or below the watermark, regardless of ownership. */

@@ -8,6 +8,7 @@ import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -212,14 +213,14 @@ public final class GroupSide {
      * fence.
      */
     private Decision fenced(Key key, @Nullable RecordMeta meta, @Nullable KeyRecord full) {
-        boolean released = meta != null && meta.generation() == KeyRecord.RELEASED && !ahead.has(key);
+        boolean released = meta != null && meta.ownership() == KeyOwnership.RELEASED && !ahead.has(key);
         if (!released && !Ownership.isOfQuorums(meta)) {
             return Decision.Covered.COVERED;
         }
         if (meta != null && full == null) {
             return Decision.NeedsValues.NEEDS_VALUES;
         }
-        KeyRecord fenced = (full == null ? KeyRecord.EMPTY : full).of(KeyRecord.FENCED);
+        KeyRecord fenced = (full == null ? KeyRecord.EMPTY : full).withOwnership(KeyOwnership.FENCED);
         return new Decision.Append(fenced, RecordCodec.encode(fenced));
     }
 
@@ -293,7 +294,7 @@ public final class GroupSide {
     private static boolean isLater(@Nullable RecordMeta held, @Nullable RecordMeta decided) {
         return held != null
                 && decided != null
-                && held.generation() == KeyRecord.OWNED
+                && held.ownership() == KeyOwnership.OWNED
                 && held.greatestHlc() > decided.greatestHlc();
     }
 
@@ -315,7 +316,7 @@ public final class GroupSide {
         Optional<Dot> dot = stamps.next(before.greatestHlc());
         return dot.map(given -> {
             Sibling sibling = merging.sibling(value, expiry, given);
-            return new KeyRecord(KeyRecord.OWNED, List.of(sibling), before.with(given));
+            return new KeyRecord(KeyOwnership.OWNED, List.of(sibling), before.with(given));
         });
     }
 

@@ -128,7 +128,7 @@ final class LateWrites {
         }
         return rest.size() == incoming.siblings().size()
                 ? incoming
-                : new KeyRecord(incoming.generation(), rest, incoming.context());
+                : new KeyRecord(incoming.ownership(), rest, incoming.context());
     }
 
     private static boolean holds(RecordMeta held, Sibling sibling) {

@@ -152,6 +152,6 @@ public final class Merging {
         }
         boolean noneSurvives = policy.equals(ConflictPolicy.LAST_WRITER_WINS)
                 || meta.siblings().stream().allMatch(sibling -> write.context().covers(sibling.dot()));
-        return noneSurvives ? new KeyRecord(meta.generation(), List.of(), meta.context()) : null;
+        return noneSurvives ? new KeyRecord(meta.ownership(), List.of(), meta.context()) : null;
     }
 }

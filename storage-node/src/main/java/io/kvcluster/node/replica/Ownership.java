@@ -3,6 +3,7 @@ package io.kvcluster.node.replica;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
 import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -21,12 +22,12 @@ final class Ownership {
     private Ownership() {}
 
     static boolean isOfQuorums(@Nullable RecordMeta meta) {
-        return meta == null || meta.generation() == 0;
+        return meta == null || meta.ownership() == KeyOwnership.LEADERLESS;
     }
 
     /** Whether the Raft group wrote the record. Includes released keys. */
     static boolean isDecidedByGroup(@Nullable RecordMeta meta) {
-        return meta != null && (meta.generation() == KeyRecord.OWNED || meta.generation() == KeyRecord.RELEASED);
+        return meta != null && (meta.ownership() == KeyOwnership.OWNED || meta.ownership() == KeyOwnership.RELEASED);
     }
 
     /**
@@ -46,7 +47,9 @@ final class Ownership {
     static Change ofRepair(KeyRecord incoming, Change change) {
         Change merge = behindFence(change);
         return (meta, full) -> {
-            boolean decided = meta != null && meta.generation() == KeyRecord.OWNED && incoming.generation() == 0;
+            boolean decided = meta != null
+                    && meta.ownership() == KeyOwnership.OWNED
+                    && incoming.ownership() == KeyOwnership.LEADERLESS;
             boolean nothing = meta == null && incoming.equals(KeyRecord.EMPTY);
             return decided || nothing ? Decision.Covered.COVERED : merge.decide(meta, full);
         };
@@ -55,14 +58,14 @@ final class Ownership {
     /** Applies a change as if the key were not fenced, and keeps the fence. */
     static Change behindFence(Change change) {
         return (meta, full) -> {
-            if (meta == null || meta.generation() != KeyRecord.FENCED) {
+            if (meta == null || meta.ownership() != KeyOwnership.FENCED) {
                 return change.decide(meta, full);
             }
-            RecordMeta held = new RecordMeta(0, meta.siblings(), meta.context());
-            Decision decision = change.decide(held, full == null ? null : full.of(0));
+            RecordMeta held = new RecordMeta(KeyOwnership.LEADERLESS, meta.siblings(), meta.context());
+            Decision decision = change.decide(held, full == null ? null : full.withOwnership(KeyOwnership.LEADERLESS));
             if (decision instanceof Decision.Append(KeyRecord record, byte[] _)
-                    && record.generation() != KeyRecord.OWNED) {
-                KeyRecord fenced = record.of(KeyRecord.FENCED);
+                    && record.ownership() != KeyOwnership.OWNED) {
+                KeyRecord fenced = record.withOwnership(KeyOwnership.FENCED);
                 return new Decision.Append(fenced, RecordCodec.encode(fenced));
             }
             return decision;
@@ -72,8 +75,10 @@ final class Ownership {
     /** What {@link OwnershipRule#MERGE_BEHIND_FENCES} forbids: a quorum's record counts as taken, and is not. */
     static Change stoppedByFences(KeyRecord incoming, Change change) {
         return (meta, full) -> {
-            boolean here = meta != null && meta.generation() == KeyRecord.FENCED && incoming.generation() == 0;
-            return here || incoming.generation() == KeyRecord.FENCED
+            boolean here = meta != null
+                    && meta.ownership() == KeyOwnership.FENCED
+                    && incoming.ownership() == KeyOwnership.LEADERLESS;
+            return here || incoming.ownership() == KeyOwnership.FENCED
                     ? Decision.Covered.COVERED
                     : change.decide(meta, full);
         };
@@ -85,7 +90,7 @@ final class Ownership {
      * counted once.
      */
     static boolean discardsLaterWrite(RecordMeta before, RecordMeta after, long storeId) {
-        if (after.generation() != KeyRecord.OWNED
+        if (after.ownership() != KeyOwnership.OWNED
                 || isDecidedByGroup(before)
                 || before.siblings().isEmpty()) {
             return false;
@@ -96,6 +101,6 @@ final class Ownership {
     }
 
     static KeyRecord withoutFence(KeyRecord record) {
-        return record.generation() == KeyRecord.FENCED ? record.of(0) : record;
+        return record.ownership() == KeyOwnership.FENCED ? record.withOwnership(KeyOwnership.LEADERLESS) : record;
     }
 }

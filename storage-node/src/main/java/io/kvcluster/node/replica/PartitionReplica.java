@@ -4,6 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.Optional;
@@ -120,10 +121,10 @@ public final class PartitionReplica {
      * The ownership that a read reports for the key. A key with a Raft entry counts as fenced even if this replica has
      * no fence, for example because it joined after the promotion: the entry may be committed.
      */
-    public int generation(Key key, Held held) {
+    public KeyOwnership ownership(Key key, Held held) {
         RecordMeta meta = held.meta();
-        int stored = meta == null ? 0 : meta.generation();
-        return stored == 0 && group.hasEntry(key) ? KeyRecord.FENCED : stored;
+        KeyOwnership stored = meta == null ? KeyOwnership.LEADERLESS : meta.ownership();
+        return stored == KeyOwnership.LEADERLESS && group.hasEntry(key) ? KeyOwnership.FENCED : stored;
     }
 
     /** A page of the stored keys in order, including deleted ones. */

@@ -4,7 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordStore.Scan;
 import io.kvcluster.node.storage.index.Row;
-import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -69,7 +69,7 @@ final class PartitionTree {
     }
 
     private void follow(Key key, @Nullable RecordMeta now) {
-        if (now != null && now.generation() == KeyRecord.FENCED) {
+        if (now != null && now.ownership() == KeyOwnership.FENCED) {
             fenced.add(key);
         } else if (!fenced.isEmpty()) {
             fenced.remove(key);

@@ -5,6 +5,7 @@ import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.Change.Decision;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.log.SpacePriority;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -56,12 +57,14 @@ final class RepairWrites {
         Change change = ofOthers(incoming, encoded);
         changes.changeLater(
                 key,
-                incoming.generation() == KeyRecord.OWNED ? change : Ownership.ofQuorum(gate::isWrittenByLeader, change),
+                incoming.ownership() == KeyOwnership.OWNED
+                        ? change
+                        : Ownership.ofQuorum(gate::isWrittenByLeader, change),
                 new JudgedWrite(gate, epoch, listener).with(SpacePriority.READ_REPAIR));
     }
 
     private Change ofOthers(KeyRecord incoming, byte[] encoded) {
-        return incoming.generation() != 0
+        return incoming.ownership() != KeyOwnership.LEADERLESS
                 ? lateWrites.ofGroup(incoming, merging.ofIncoming(incoming, encoded))
                 : lateWrites.ofRepair(incoming, merging.ofRest(incoming, encoded));
     }
@@ -70,7 +73,7 @@ final class RepairWrites {
     void mergeGivenUp(Key key, KeyRecord record, byte[] bytes, long epoch, WriteListener listener) {
         KeyRecord incoming = Ownership.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
-        Change change = incoming.generation() != 0
+        Change change = incoming.ownership() != KeyOwnership.LEADERLESS
                 ? lateWrites.ofGroupGivenUp(incoming, merging.ofIncoming(incoming, encoded))
                 : Ownership.ofRepair(incoming, lateWrites.ofGivenUp(incoming, merging.ofRest(incoming, encoded)));
         changes.changeLater(key, change, new JudgedWrite(gate, epoch, listener));
@@ -86,7 +89,8 @@ final class RepairWrites {
             if (meta == null || meta.digest() != digest) {
                 return Decision.Covered.COVERED;
             }
-            int owner = meta.generation() == KeyRecord.FENCED ? KeyRecord.FENCED : 0;
+            KeyOwnership owner =
+                    meta.ownership() == KeyOwnership.FENCED ? KeyOwnership.FENCED : KeyOwnership.LEADERLESS;
             KeyRecord gone = new KeyRecord(owner, List.of(), meta.context());
             return new Decision.Append(gone, RecordCodec.encode(gone));
         };

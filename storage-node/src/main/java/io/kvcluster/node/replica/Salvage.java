@@ -59,7 +59,7 @@ final class Salvage implements Change {
             }
         }
         if (missing.isEmpty()) {
-            KeyRecord again = new KeyRecord(meta.generation(), whole, meta.context());
+            KeyRecord again = new KeyRecord(meta.ownership(), whole, meta.context());
             Decision merged = merge.decide(again.meta(), again);
             return merged instanceof Decision.Covered ? new Decision.Append(again, RecordCodec.encode(again)) : merged;
         }

@@ -21,13 +21,13 @@ record LastWriterWins() implements ConflictPolicy {
         }
         Context context = left.context().merge(right.context());
         if (left.siblings().isEmpty()) {
-            return new Merged(new KeyRecord(left.generation(), List.of(), context), 0, false);
+            return new Merged(new KeyRecord(left.ownership(), List.of(), context), 0, false);
         }
         Sibling one = left.siblings().getFirst();
         Sibling other = right.siblings().getFirst();
         int ofOneDot = Sibling.compareOfOneDot(one, other);
         Sibling kept = ofOneDot >= 0 ? one : other;
-        return new Merged(new KeyRecord(left.generation(), List.of(kept), context), 0, ofOneDot != 0);
+        return new Merged(new KeyRecord(left.ownership(), List.of(kept), context), 0, ofOneDot != 0);
     }
 
     @Override
@@ -53,20 +53,20 @@ record LastWriterWins() implements ConflictPolicy {
         KeyRecord kept = view(incoming);
         Context context = current.context().merge(incoming.context());
         return new MetaMerge.IncomingWins(
-                new Merged(new KeyRecord(kept.generation(), kept.siblings(), context), 0, false));
+                new Merged(new KeyRecord(kept.ownership(), kept.siblings(), context), 0, false));
     }
 
     @Override
     public Write write(KeyRecord current, Sibling added, Context seen) {
         Context context = Stamps.after(current, added, seen);
-        return new Write.Written(new KeyRecord(current.generation(), List.of(added), context), false);
+        return new Write.Written(new KeyRecord(current.ownership(), List.of(added), context), false);
     }
 
     @Override
     public KeyRecord view(KeyRecord record) {
         return record.siblings().size() <= 1
                 ? record
-                : new KeyRecord(record.generation(), List.of(record.siblings().getFirst()), record.context());
+                : new KeyRecord(record.ownership(), List.of(record.siblings().getFirst()), record.context());
     }
 
     /** Compares by ownership, then by highest dot. */

@@ -6,18 +6,18 @@ final class Owners {
 
     /** Positive if the left record wins, negative if the right one does, and 0 if their versions decide. */
     static int compare(RecordMeta left, RecordMeta right) {
-        int mine = left.generation();
-        int theirs = right.generation();
-        if (mine == theirs || (mine != KeyRecord.RELEASED && theirs != KeyRecord.RELEASED)) {
-            return Integer.compare(mine, theirs);
+        KeyOwnership mine = left.ownership();
+        KeyOwnership theirs = right.ownership();
+        if (mine == theirs || (mine != KeyOwnership.RELEASED && theirs != KeyOwnership.RELEASED)) {
+            return mine.compareTo(theirs);
         }
         int byStamp = Long.compare(left.greatestHlc(), right.greatestHlc());
         if (byStamp != 0) {
             return byStamp;
         }
         // With equal timestamps, one record was derived from the released one: by a new promotion, or by a fence.
-        return mine == KeyRecord.OWNED || theirs == KeyRecord.OWNED
-                ? Integer.compare(theirs, mine)
-                : Integer.compare(mine, theirs);
+        return mine == KeyOwnership.OWNED || theirs == KeyOwnership.OWNED
+                ? theirs.compareTo(mine)
+                : mine.compareTo(theirs);
     }
 }

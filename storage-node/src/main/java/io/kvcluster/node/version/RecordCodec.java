@@ -38,7 +38,7 @@ public final class RecordCodec {
     /** Writes {@link #encodedBytes} bytes at the offset. The array must be large enough. */
     public static void encode(KeyRecord record, byte[] into, int at) {
         ByteSink out = new ByteSink(into, at);
-        head(RECORD_V1, record.generation(), record.context(), record.siblings().size(), out);
+        head(RECORD_V1, record.ownership(), record.context(), record.siblings().size(), out);
         for (Sibling sibling : record.siblings()) {
             sibling(sibling.meta(), record.context(), out);
             sibling.putValue(out);
@@ -47,12 +47,12 @@ public final class RecordCodec {
 
     public static byte[] encode(RecordMeta meta) {
         List<SiblingMeta> siblings = meta.siblings();
-        long bytes = headBytes(meta.generation(), meta.context(), siblings.size());
+        long bytes = headBytes(meta.ownership(), meta.context(), siblings.size());
         for (SiblingMeta sibling : siblings) {
             bytes += siblingBytes(sibling, meta.context());
         }
         ByteSink out = new ByteSink(Math.toIntExact(bytes));
-        head(META_V1, meta.generation(), meta.context(), siblings.size(), out);
+        head(META_V1, meta.ownership(), meta.context(), siblings.size(), out);
         for (SiblingMeta sibling : siblings) {
             sibling(sibling, meta.context(), out);
         }
@@ -63,7 +63,7 @@ public final class RecordCodec {
 
     public static int encodedBytes(KeyRecord record) {
         long bytes = headBytes(
-                record.generation(), record.context(), record.siblings().size());
+                record.ownership(), record.context(), record.siblings().size());
         for (Sibling sibling : record.siblings()) {
             bytes += siblingBytes(sibling.meta(), record.context())
                     + sibling.meta().valueBytes();
@@ -71,9 +71,9 @@ public final class RecordCodec {
         return Math.toIntExact(bytes);
     }
 
-    private static long headBytes(int generation, Context context, int siblings) {
+    private static long headBytes(KeyOwnership ownership, Context context, int siblings) {
         return 1L
-                + ByteSink.varintBytes(generation)
+                + ByteSink.varintBytes(ownership.code())
                 + ContextCodec.encodedBytes(context)
                 + ByteSink.varintBytes(siblings);
     }
@@ -99,7 +99,7 @@ public final class RecordCodec {
     /** Decodes a slice of an array. */
     public static KeyRecord decode(byte[] bytes, int start, int length) {
         ByteSource in = new ByteSource(bytes, start, start + length);
-        int generation = generation(RECORD_V1, "a record", in);
+        KeyOwnership ownership = ownership(RECORD_V1, "a record", in);
         Context context = ContextCodec.decode(in);
         Sibling[] siblings = new Sibling[siblings(in)];
         for (int i = 0; i < siblings.length; i++) {
@@ -108,7 +108,7 @@ public final class RecordCodec {
         }
         in.requireEnd();
         try {
-            return new KeyRecord(generation, List.of(siblings), context);
+            return new KeyRecord(ownership, List.of(siblings), context);
         } catch (IllegalArgumentException rule) {
             throw ByteSource.malformed(rule, 0);
         }
@@ -117,13 +117,13 @@ public final class RecordCodec {
     /** @throws MalformedRecordException if the bytes are not the output of {@link #encode(RecordMeta)} */
     public static RecordMeta decodeMeta(byte[] bytes) {
         ByteSource in = new ByteSource(bytes, 0, bytes.length);
-        int generation = generation(META_V1, "record metadata", in);
+        KeyOwnership ownership = ownership(META_V1, "record metadata", in);
         Context context = ContextCodec.decode(in);
         int count = siblings(in);
         List<SiblingMeta> siblings = count == 1 ? List.of(sibling(context, in)) : siblings(count, context, in);
         in.requireEnd();
         try {
-            return new RecordMeta(generation, siblings, context);
+            return new RecordMeta(ownership, siblings, context);
         } catch (IllegalArgumentException rule) {
             throw ByteSource.malformed(rule, 0);
         }
@@ -134,8 +134,8 @@ public final class RecordCodec {
         return meta.length > 1 && meta[0] == META_V1 && meta[1] != 0;
     }
 
-    private static void head(int form, int generation, Context context, int siblings, ByteSink out) {
-        out.put8(form).putVarint(generation);
+    private static void head(int form, KeyOwnership ownership, Context context, int siblings, ByteSink out) {
+        out.put8(form).putVarint(ownership.code());
         ContextCodec.encode(context, out);
         out.putVarint(siblings);
     }
@@ -152,7 +152,7 @@ public final class RecordCodec {
         return in.getCount("number of siblings", MIN_SIBLING_BYTES, Integer.MAX_VALUE);
     }
 
-    private static int generation(int form, String what, ByteSource in) {
+    private static KeyOwnership ownership(int form, String what, ByteSource in) {
         int first = in.get8("form");
         if (first > form && (first & FORM) == (form & FORM)) {
             throw ByteSource.malformed(
@@ -164,7 +164,13 @@ public final class RecordCodec {
         if (first != form) {
             throw ByteSource.malformed(String.format("form 0x%02x is not that of %s, 0x%02x", first, what, form), 0);
         }
-        return (int) in.getVarint("generation", Integer.MAX_VALUE);
+        int start = in.at();
+        int code = (int) in.getVarint("ownership", Integer.MAX_VALUE);
+        KeyOwnership ownership = KeyOwnership.ofCode(code);
+        if (ownership == null) {
+            throw ByteSource.malformed("ownership " + code + " is not known", start);
+        }
+        return ownership;
     }
 
     private static void sibling(SiblingMeta sibling, Context context, ByteSink out) {

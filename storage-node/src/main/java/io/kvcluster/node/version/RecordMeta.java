@@ -7,12 +7,12 @@ import java.util.Optional;
  * A record without its values. The index stores it, and it is usually enough to decide whether an incoming record is
  * new.
  */
-public record RecordMeta(int generation, List<SiblingMeta> siblings, Context context) {
-    public static final RecordMeta EMPTY = new RecordMeta(0, List.of(), Context.EMPTY);
+public record RecordMeta(KeyOwnership ownership, List<SiblingMeta> siblings, Context context) {
+    public static final RecordMeta EMPTY = new RecordMeta(KeyOwnership.LEADERLESS, List.of(), Context.EMPTY);
 
     public RecordMeta {
         List<SiblingMeta> copy = List.copyOf(siblings);
-        RecordRules.check(generation, copy, SiblingMeta::dot, context);
+        RecordRules.check(copy, SiblingMeta::dot, context);
         siblings = copy;
     }
 
@@ -53,7 +53,7 @@ public record RecordMeta(int generation, List<SiblingMeta> siblings, Context con
      * the peer protocol and must not change between releases.
      */
     public long digest() {
-        Hash64 hash = new Hash64().add(generation).add(siblings.size());
+        Hash64 hash = new Hash64().add(ownership.code()).add(siblings.size());
         for (int i = 0; i < siblings.size(); i++) {
             hash.add(siblings.get(i).dot());
         }

@@ -7,11 +7,8 @@ import java.util.function.Function;
 final class RecordRules {
     private RecordRules() {}
 
-    static <T> void check(int generation, List<T> siblings, Function<T, Dot> dots, Context context) {
-        if (generation < 0) {
-            throw new IllegalArgumentException(
-                    "generation " + generation + ": 0.." + Integer.MAX_VALUE + " is allowed");
-        }
+    static <T> void check(List<T> siblings, Function<T, Dot> dots, Context context) {
+
         for (int i = 0; i < siblings.size(); i++) {
             Dot dot = dots.apply(siblings.get(i));
             Dot before = i == 0 ? null : dots.apply(siblings.get(i - 1));

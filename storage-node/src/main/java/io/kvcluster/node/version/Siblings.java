@@ -16,7 +16,7 @@ record Siblings() implements ConflictPolicy {
 
     @Override
     public Merged merge(KeyRecord left, KeyRecord right) {
-        int byOwner = left.generation() == right.generation() ? 0 : Owners.compare(left.meta(), right.meta());
+        int byOwner = left.ownership() == right.ownership() ? 0 : Owners.compare(left.meta(), right.meta());
         if (byOwner != 0) {
             KeyRecord winner = byOwner > 0 ? left : right;
             KeyRecord loser = byOwner > 0 ? right : left;
@@ -42,7 +42,7 @@ record Siblings() implements ConflictPolicy {
             }
         }
         Context context = left.context().merge(right.context());
-        return new Merged(new KeyRecord(left.generation(), List.copyOf(kept.values()), context), 0, dotReused);
+        return new Merged(new KeyRecord(left.ownership(), List.copyOf(kept.values()), context), 0, dotReused);
     }
 
     @Override
@@ -77,7 +77,7 @@ record Siblings() implements ConflictPolicy {
             }
         }
         Context context = current.context().merge(incoming.context());
-        return new MetaMerge.IncomingWins(new Merged(new KeyRecord(incoming.generation(), kept, context), 0, false));
+        return new MetaMerge.IncomingWins(new Merged(new KeyRecord(incoming.ownership(), kept, context), 0, false));
     }
 
     @Override
@@ -90,7 +90,7 @@ record Siblings() implements ConflictPolicy {
                 kept.add(sibling);
             }
         }
-        KeyRecord record = new KeyRecord(current.generation(), kept, context);
+        KeyRecord record = new KeyRecord(current.ownership(), kept, context);
         if (kept.size() > Limits.SIBLINGS || record.valueBytes() > Limits.SIBLINGS_BYTES) {
             return new Write.TooManySiblings(kept.size(), record.valueBytes());
         }

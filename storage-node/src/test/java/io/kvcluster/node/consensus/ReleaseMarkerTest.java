@@ -3,6 +3,7 @@ package io.kvcluster.node.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.raft.Term;
 import java.util.ArrayDeque;
@@ -30,7 +31,8 @@ class ReleaseMarkerTest {
 
     ReleaseMarkerTest() {
         for (int i = 0; i < RELEASES; i++) {
-            entries.add(HeldEntry.of(new Term(1, 1), Key.of("key-" + i), KeyRecord.EMPTY.of(KeyRecord.RELEASED)));
+            entries.add(HeldEntry.of(
+                    new Term(1, 1), Key.of("key-" + i), KeyRecord.EMPTY.withOwnership(KeyOwnership.RELEASED)));
         }
     }
 

@@ -8,6 +8,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.Sibling;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ReceivedTest {
     private static final Dot DOT = new Dot(5, new Actor(1, 1));
     private static final KeyRecord RECORD =
-            new KeyRecord(0, List.of(Sibling.value(DOT, new byte[] {1, 2, 3})), Context.of(DOT));
+            new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.value(DOT, new byte[] {1, 2, 3})), Context.of(DOT));
 
     @Test
     void bytesWithAnArrayOfTheirOwnAreNotCopied() {

@@ -13,6 +13,7 @@ import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.Hlc;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -221,7 +222,7 @@ class PartitionReplicaTest {
 
     private static KeyRecord recordOf(Actor actor, long hlc, String value) {
         Dot dot = new Dot(hlc, actor);
-        return new KeyRecord(0, List.of(Sibling.value(dot, bytes(value))), Context.of(dot));
+        return new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.value(dot, bytes(value))), Context.of(dot));
     }
 
     private static byte[] bytes(String text) {
@@ -364,7 +365,8 @@ class PartitionReplicaTest {
     @Test
     void aWriteBackOfWhatHasExpiredIsAcknowledgedOnlyWhenTheClockStaysPastThat() {
         Dot dot = new Dot(Hlc.of(50_000, 0), OTHER);
-        KeyRecord record = new KeyRecord(0, List.of(Sibling.expiring(dot, bytes("a"), 51_000)), Context.of(dot));
+        KeyRecord record = new KeyRecord(
+                KeyOwnership.LEADERLESS, List.of(Sibling.expiring(dot, bytes("a"), 51_000)), Context.of(dot));
         nowHlc = Hlc.of(60_000, 0);
         Told plain = write(record, 1);
         Told writtenBack = new Told();
@@ -723,7 +725,9 @@ class PartitionReplicaTest {
         promise(10);
         Dot later = new Dot(9, new Actor(3, 1));
         KeyRecord replaces = new KeyRecord(
-                0, List.of(Sibling.tombstone(later)), held.context().merge(Context.of(later)));
+                KeyOwnership.LEADERLESS,
+                List.of(Sibling.tombstone(later)),
+                held.context().merge(Context.of(later)));
         assertThat(mergeGivenUp(replaces).heard).containsExactly("durable");
         assertThat(read().heard).containsExactly("values kept");
     }
@@ -734,7 +738,8 @@ class PartitionReplicaTest {
         write(record(12, "later"), 1);
         loop.runAll();
         promise(10);
-        assertThat(mergeGivenUp(record(9, "old").of(KeyRecord.OWNED)).heard).containsExactly("durable");
+        assertThat(mergeGivenUp(record(9, "old").withOwnership(KeyOwnership.OWNED)).heard)
+                .containsExactly("durable");
         assertThat(read().heard).containsExactly("values later");
     }
 
@@ -804,7 +809,7 @@ class PartitionReplicaTest {
     @Test
     void onlyTombstonesThatTheWatermarkCoversAreCollected() {
         Dot dot = new Dot(20, OTHER);
-        KeyRecord gone = new KeyRecord(0, List.of(Sibling.tombstone(dot)), Context.of(dot));
+        KeyRecord gone = new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.tombstone(dot)), Context.of(dot));
         write(gone, 1);
         loop.runAll();
         replica.repair().growTree(1_000);
@@ -910,8 +915,10 @@ class PartitionReplicaTest {
 
     @Test
     void anIndexThatShowsNoMetadataIsBuiltAnewAndThePartitionCannotSayMeanwhile() {
-        KeyRecord record =
-                new KeyRecord(0, List.of(Sibling.value(new Dot(5, OTHER), new byte[1])), Context.of(new Dot(5, OTHER)));
+        KeyRecord record = new KeyRecord(
+                KeyOwnership.LEADERLESS,
+                List.of(Sibling.value(new Dot(5, OTHER), new byte[1])),
+                Context.of(new Dot(5, OTHER)));
         byte[] encoded = RecordCodec.encode(record);
         store.append(0, KEY, new byte[] {1, 2, 3}, encoded, 5, result -> {});
         loop.runAll();
@@ -939,13 +946,17 @@ class PartitionReplicaTest {
 
     @Test
     void aStoredRecordThatIsNoneIsKnownAsDamagedAndFetchedFromOthers() {
-        KeyRecord record =
-                new KeyRecord(0, List.of(Sibling.value(new Dot(5, OTHER), new byte[1])), Context.of(new Dot(5, OTHER)));
+        KeyRecord record = new KeyRecord(
+                KeyOwnership.LEADERLESS,
+                List.of(Sibling.value(new Dot(5, OTHER), new byte[1])),
+                Context.of(new Dot(5, OTHER)));
         store.append(0, KEY, RecordCodec.encode(record.meta()), new byte[] {1, 2, 3}, 5, result -> {});
         loop.runAll();
         policy = ConflictPolicy.SIBLINGS;
-        KeyRecord beside =
-                new KeyRecord(0, List.of(Sibling.value(new Dot(6, THIRD), new byte[1])), Context.of(new Dot(6, THIRD)));
+        KeyRecord beside = new KeyRecord(
+                KeyOwnership.LEADERLESS,
+                List.of(Sibling.value(new Dot(6, THIRD), new byte[1])),
+                Context.of(new Dot(6, THIRD)));
         Told told = new Told();
         replica.write(KEY, beside, RecordCodec.encode(beside), 1, told);
         loop.runAll();
@@ -970,8 +981,8 @@ class PartitionReplicaTest {
             public void each(BiConsumer<Key, RecordMeta> record) {}
         });
 
-        assertThat(replica.generation(KEY, Held.NOTHING)).isEqualTo(KeyRecord.FENCED);
-        assertThat(replica.generation(Key.of("another"), Held.NOTHING)).isZero();
+        assertThat(replica.ownership(KEY, Held.NOTHING)).isEqualTo(KeyOwnership.FENCED);
+        assertThat(replica.ownership(Key.of("another"), Held.NOTHING)).isEqualTo(KeyOwnership.LEADERLESS);
     }
 
     @Test

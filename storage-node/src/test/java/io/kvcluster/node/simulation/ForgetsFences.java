@@ -6,6 +6,7 @@ import io.kvcluster.node.storage.RecordsAround;
 import io.kvcluster.node.storage.index.Row;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -73,15 +74,19 @@ final class ForgetsFences extends RecordsAround {
 
     private byte[] meta(Key key, byte[] held) {
         RecordMeta meta = RecordCodec.decodeMeta(held);
-        return isForgotten(key, meta) ? RecordCodec.encode(new RecordMeta(0, meta.siblings(), meta.context())) : held;
+        return isForgotten(key, meta)
+                ? RecordCodec.encode(new RecordMeta(KeyOwnership.LEADERLESS, meta.siblings(), meta.context()))
+                : held;
     }
 
     private byte[] record(Key key, byte[] held) {
         KeyRecord record = RecordCodec.decode(held);
-        return isForgotten(key, record.meta()) ? RecordCodec.encode(record.of(0)) : held;
+        return isForgotten(key, record.meta())
+                ? RecordCodec.encode(record.withOwnership(KeyOwnership.LEADERLESS))
+                : held;
     }
 
     private boolean isForgotten(Key key, RecordMeta meta) {
-        return meta.generation() == KeyRecord.FENCED && !written.contains(key);
+        return meta.ownership() == KeyOwnership.FENCED && !written.contains(key);
     }
 }

@@ -6,7 +6,7 @@ import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.storage.RecordStore.Scan;
 import io.kvcluster.node.storage.index.Row;
-import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.ring.Member;
@@ -124,7 +124,7 @@ final class Replicas {
     }
 
     private static boolean isGone(RecordMeta meta) {
-        return meta.generation() != KeyRecord.FENCED
+        return meta.ownership() != KeyOwnership.FENCED
                 && meta.siblings().stream().allMatch(sibling -> sibling.tombstone() || sibling.expiryMillis() > 0);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,7 @@ class StaleTakeoverRecordTest {
     void theTakeoverOfAnAbsentKeyDoesNotReplaceALaterWrite() {
         script.electLeaders();
         assertThat(script.putIfVersion(machine, key, "never written", 42)).isInstanceOf(Outcome.NotApplied.class);
-        script.await("the takeover is applied", () -> replica.record(key).generation() == KeyRecord.OWNED);
+        script.await("the takeover is applied", () -> replica.record(key).ownership() == KeyOwnership.OWNED);
         KeyRecord takeover = replica.record(key);
         script.cluster.machines.forEach(each -> script.awaitHeld(each, key, false));
 
@@ -38,7 +39,7 @@ class StaleTakeoverRecordTest {
     /** Stores of earlier releases may still hold such a record. */
     @Test
     void aTakeoverWithoutATimestampDoesNotReplaceALaterWrite() {
-        assertLaterWriteSurvives(machine, KeyRecord.EMPTY.of(KeyRecord.OWNED));
+        assertLaterWriteSurvives(machine, KeyRecord.EMPTY.withOwnership(KeyOwnership.OWNED));
     }
 
     private void assertLaterWriteSurvives(SimMachine coordinator, KeyRecord takeover) {

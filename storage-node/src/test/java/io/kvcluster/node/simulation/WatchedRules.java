@@ -46,10 +46,10 @@ final class WatchedRules implements NodeRules {
     private static String text(byte[] encoded) {
         KeyRecord record = RecordCodec.decode(encoded);
         return record.siblings().stream().map(WatchedRules::text).toList()
-                + switch (record.generation()) {
-                    case KeyRecord.FENCED -> " fenced";
-                    case KeyRecord.OWNED -> " owned";
-                    case KeyRecord.RELEASED -> " released";
+                + switch (record.ownership()) {
+                    case FENCED -> " fenced";
+                    case OWNED -> " owned";
+                    case RELEASED -> " released";
                     default -> "";
                 }
                 + " seen " + record.context();

@@ -17,6 +17,7 @@ import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.Sibling;
@@ -174,13 +175,17 @@ class EarlierStoreTest {
         Dot dot = new Dot(10_000L * (version + 1) + key, ONE);
         byte[] value = (key + "/" + version + " " + "x".repeat(300)).getBytes();
         return switch (key % 4) {
-            case 0 -> new KeyRecord(0, List.of(Sibling.value(dot, value)), Context.of(dot));
-            case 1 -> new KeyRecord(0, List.of(Sibling.tombstone(dot)), Context.of(dot));
-            case 2 -> new KeyRecord(0, List.of(Sibling.expiring(dot, value, 4_000_000_000_000L)), Context.of(dot));
+            case 0 -> new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.value(dot, value)), Context.of(dot));
+            case 1 -> new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.tombstone(dot)), Context.of(dot));
+            case 2 ->
+                new KeyRecord(
+                        KeyOwnership.LEADERLESS,
+                        List.of(Sibling.expiring(dot, value, 4_000_000_000_000L)),
+                        Context.of(dot));
             default -> {
                 Dot other = new Dot(dot.hlc() + 1, TWO);
                 yield new KeyRecord(
-                        0,
+                        KeyOwnership.LEADERLESS,
                         List.of(Sibling.value(other, value), Sibling.value(dot, new byte[] {1})),
                         Context.of(dot).with(other));
             }

@@ -16,6 +16,7 @@ import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.Sibling;
@@ -174,7 +175,7 @@ class StoreDiskTest {
             SimulatedStore node, int partition, String key, byte @Nullable [] value, long stamp) {
         Dot dot = new Dot(stamp, new Actor(1, 1));
         Sibling sibling = value == null ? Sibling.tombstone(dot) : Sibling.value(dot, value);
-        KeyRecord record = new KeyRecord(0, List.of(sibling), Context.of(dot));
+        KeyRecord record = new KeyRecord(KeyOwnership.LEADERLESS, List.of(sibling), Context.of(dot));
         return node.append(
                 partition, Key.of(key), RecordCodec.encode(record.meta()), RecordCodec.encode(record), stamp);
     }

@@ -37,25 +37,28 @@ class ConflictPolicyTest {
     @EnumSource
     void theFirstWriteOfAKeyIsItsRecord(Named named) {
         assertThat(written(named.policy(), KeyRecord.EMPTY, value(5, A), Context.EMPTY))
-                .isEqualTo(new KeyRecord(0, List.of(value(5, A)), Context.of(dot(5, A))));
+                .isEqualTo(new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(5, A)), Context.of(dot(5, A))));
     }
 
     @Test
     void underLastWriterWinsAWriteReplacesAllAndItsContextCoversAll() {
-        KeyRecord current = new KeyRecord(2, List.of(value(5, A), value(4, B)), context(dot(5, A), dot(4, B)));
+        KeyRecord current =
+                new KeyRecord(KeyOwnership.OWNED, List.of(value(5, A), value(4, B)), context(dot(5, A), dot(4, B)));
         Context seen = Context.of(dot(6, new Actor(3, 1)));
 
         assertThat(written(ConflictPolicy.LAST_WRITER_WINS, current, value(7, B), seen))
                 .isEqualTo(new KeyRecord(
-                        2, List.of(value(7, B)), context(dot(5, A), dot(7, B), dot(6, new Actor(3, 1)))));
+                        KeyOwnership.OWNED,
+                        List.of(value(7, B)),
+                        context(dot(5, A), dot(7, B), dot(6, new Actor(3, 1)))));
     }
 
     /** Else two replicas of which one still holds siblings of another policy would differ for ever. */
     @Test
     void underLastWriterWinsOlderSiblingsOfAnotherPolicyGoAtAMergeWithTheSameNewestVersion() {
         Context seen = context(dot(5, A), dot(7, B));
-        KeyRecord several = new KeyRecord(0, List.of(value(7, B), value(5, A)), seen);
-        KeyRecord one = new KeyRecord(0, List.of(value(7, B)), seen);
+        KeyRecord several = new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(7, B), value(5, A)), seen);
+        KeyRecord one = new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(7, B)), seen);
 
         assertThat(ConflictPolicy.LAST_WRITER_WINS.merge(several.meta(), one))
                 .isEqualTo(new ConflictPolicy.MetaMerge.IncomingWins(new ConflictPolicy.Merged(one, 0, false)));
@@ -65,19 +68,23 @@ class ConflictPolicyTest {
 
     @Test
     void underSiblingsABlindWriteKeepsWhatItDidNotSee() {
-        KeyRecord current = new KeyRecord(0, List.of(value(5, A)), Context.of(dot(5, A)));
+        KeyRecord current = new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(5, A)), Context.of(dot(5, A)));
 
         assertThat(written(ConflictPolicy.SIBLINGS, current, value(7, B), Context.EMPTY))
-                .isEqualTo(new KeyRecord(0, List.of(value(7, B), value(5, A)), context(dot(5, A), dot(7, B))));
+                .isEqualTo(new KeyRecord(
+                        KeyOwnership.LEADERLESS, List.of(value(7, B), value(5, A)), context(dot(5, A), dot(7, B))));
     }
 
     @Test
     void underSiblingsAWriteRemovesExactlyWhatItsContextCovers() {
-        KeyRecord current = new KeyRecord(2, List.of(value(5, A), value(4, B)), context(dot(5, A), dot(4, B)));
+        KeyRecord current =
+                new KeyRecord(KeyOwnership.OWNED, List.of(value(5, A), value(4, B)), context(dot(5, A), dot(4, B)));
 
         assertThat(written(ConflictPolicy.SIBLINGS, current, Sibling.tombstone(dot(7, B)), Context.of(dot(4, B))))
                 .isEqualTo(new KeyRecord(
-                        2, List.of(Sibling.tombstone(dot(7, B)), value(5, A)), context(dot(5, A), dot(7, B))));
+                        KeyOwnership.OWNED,
+                        List.of(Sibling.tombstone(dot(7, B)), value(5, A)),
+                        context(dot(5, A), dot(7, B))));
         assertThat(written(ConflictPolicy.SIBLINGS, current, value(7, B), context(dot(5, A), dot(4, B)))
                         .siblings())
                 .containsExactly(value(7, B));
@@ -86,7 +93,7 @@ class ConflictPolicyTest {
     @ParameterizedTest
     @EnumSource
     void aStampMustExceedWhatTheReplicaAndTheClientHaveSeen(Named named) {
-        KeyRecord current = new KeyRecord(0, List.of(value(5, A)), Context.of(dot(5, A)));
+        KeyRecord current = new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(5, A)), Context.of(dot(5, A)));
 
         assertThatThrownBy(() -> named.policy().write(current, value(5, B), Context.EMPTY))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -154,7 +161,7 @@ class ConflictPolicyTest {
 
         assertThat(ConflictPolicy.SIBLINGS.view(record)).isEqualTo(record);
         assertThat(ConflictPolicy.LAST_WRITER_WINS.view(record))
-                .isEqualTo(new KeyRecord(0, List.of(value(3, A)), record.context()));
+                .isEqualTo(new KeyRecord(KeyOwnership.LEADERLESS, List.of(value(3, A)), record.context()));
         assertThat(ConflictPolicy.LAST_WRITER_WINS.view(KeyRecord.EMPTY)).isEqualTo(KeyRecord.EMPTY);
     }
 
@@ -162,7 +169,7 @@ class ConflictPolicyTest {
         List<Sibling> values = java.util.stream.IntStream.rangeClosed(1, siblings)
                 .mapToObj(i -> value(siblings + 1 - i, actor))
                 .toList();
-        return new KeyRecord(0, values, Context.of(dot(siblings, actor)));
+        return new KeyRecord(KeyOwnership.LEADERLESS, values, Context.of(dot(siblings, actor)));
     }
 
     private static KeyRecord written(ConflictPolicy policy, KeyRecord current, Sibling added, Context seen) {

@@ -80,9 +80,9 @@ class MergeLawsTest {
         }
     }
 
-    /** Whether a dot that both sides show, in records of one generation, names two writes. */
+    /** Whether a dot that both sides show, in records of one ownership, names two writes. */
     private static boolean reusesInView(ConflictPolicy policy, KeyRecord a, KeyRecord b) {
-        if (a.generation() != b.generation()) {
+        if (a.ownership() != b.ownership()) {
             return false;
         }
         for (Sibling left : policy.view(a).siblings()) {
@@ -102,8 +102,8 @@ class MergeLawsTest {
             KeyRecord a = random.record();
             KeyRecord b = random.record();
             KeyRecord merged = join(ConflictPolicy.LAST_WRITER_WINS, a, b);
-            KeyRecord winner = a.generation() != b.generation()
-                    ? (a.generation() > b.generation() ? a : b)
+            KeyRecord winner = a.ownership() != b.ownership()
+                    ? (a.ownership().compareTo(b.ownership()) > 0 ? a : b)
                     : a.greatest().isEmpty()
                                     || (b.greatest().isPresent()
                                             && a.greatest()
@@ -113,8 +113,8 @@ class MergeLawsTest {
                                                     < 0)
                             ? b
                             : a;
-            boolean tie = a.generation() == b.generation() && a.greatest().equals(b.greatest());
-            assertThat(merged.generation()).isEqualTo(winner.generation());
+            boolean tie = a.ownership() == b.ownership() && a.greatest().equals(b.greatest());
+            assertThat(merged.ownership()).isEqualTo(winner.ownership());
             assertThat(merged.siblings())
                     .isEqualTo(winner.siblings().stream().limit(1).toList());
             assertThat(merged.context()).isEqualTo(tie ? a.context().merge(b.context()) : winner.context());
@@ -127,7 +127,7 @@ class MergeLawsTest {
         forAll(seed, (policy, a, b, c) -> {
             ConflictPolicy.Merged merged = policy.merge(a, b);
             Set<Dot> lost = new HashSet<>();
-            boolean oneWins = a.generation() != b.generation()
+            boolean oneWins = a.ownership() != b.ownership()
                     || (policy == ConflictPolicy.LAST_WRITER_WINS
                             && !a.greatest().equals(b.greatest()));
             if (oneWins) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class OwnersTest {
     private static final Actor ACTOR = new Actor(7, 1);
 
-    private static KeyRecord record(int owner, long stamp) {
+    private static KeyRecord record(KeyOwnership owner, long stamp) {
         Dot dot = new Dot(stamp, ACTOR);
         return new KeyRecord(owner, List.of(Sibling.tombstone(dot)), Context.EMPTY.with(dot));
     }
@@ -23,21 +23,21 @@ class OwnersTest {
 
     @Test
     void whatAGroupDecidedBeatsEveryWriteOfAQuorum() {
-        wins(record(KeyRecord.OWNED, 1), record(0, 9));
-        wins(record(KeyRecord.OWNED, 1), record(KeyRecord.FENCED, 9));
+        wins(record(KeyOwnership.OWNED, 1), record(KeyOwnership.LEADERLESS, 9));
+        wins(record(KeyOwnership.OWNED, 1), record(KeyOwnership.FENCED, 9));
     }
 
     @Test
     void aReleasedKeyIsComparedByStamp() {
-        wins(record(KeyRecord.RELEASED, 5), record(KeyRecord.OWNED, 4));
-        wins(record(KeyRecord.RELEASED, 5), record(0, 4));
-        wins(record(0, 6), record(KeyRecord.RELEASED, 5));
-        wins(record(KeyRecord.OWNED, 6), record(KeyRecord.RELEASED, 5));
+        wins(record(KeyOwnership.RELEASED, 5), record(KeyOwnership.OWNED, 4));
+        wins(record(KeyOwnership.RELEASED, 5), record(KeyOwnership.LEADERLESS, 4));
+        wins(record(KeyOwnership.LEADERLESS, 6), record(KeyOwnership.RELEASED, 5));
+        wins(record(KeyOwnership.OWNED, 6), record(KeyOwnership.RELEASED, 5));
     }
 
     @Test
     void whatAGroupTookOverAgainAsItWasBeatsTheRelease() {
-        wins(record(KeyRecord.OWNED, 5), record(KeyRecord.RELEASED, 5));
-        wins(record(KeyRecord.RELEASED, 5), record(0, 5));
+        wins(record(KeyOwnership.OWNED, 5), record(KeyOwnership.RELEASED, 5));
+        wins(record(KeyOwnership.RELEASED, 5), record(KeyOwnership.LEADERLESS, 5));
     }
 }

@@ -74,7 +74,7 @@ final class RandomVersions {
         List<Sibling> siblings = dots.descendingSet().stream()
                 .map(dot -> reuse ? reusing(dot) : siblingOf(dot))
                 .toList();
-        return new KeyRecord(random.nextInt(5) == 0 ? 2 : 0, siblings, context);
+        return new KeyRecord(random.nextInt(5) == 0 ? KeyOwnership.OWNED : KeyOwnership.LEADERLESS, siblings, context);
     }
 
     /** A record with realistic numbers and sizes, for codecs. */
@@ -99,7 +99,9 @@ final class RandomVersions {
             }
         }
         return new KeyRecord(
-                random.nextInt(3) == 0 ? random.nextInt(Integer.MAX_VALUE) : 0,
+                random.nextInt(3) == 0
+                        ? KeyOwnership.values()[random.nextInt(KeyOwnership.values().length)]
+                        : KeyOwnership.LEADERLESS,
                 List.copyOf(siblings.descendingMap().values()),
                 Context.of(entries));
     }

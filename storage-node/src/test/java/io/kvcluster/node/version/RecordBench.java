@@ -24,7 +24,10 @@ public class RecordBench {
 
     private static KeyRecord written(long hlc) {
         Context context = Context.of(List.of(entry(1, hlc), entry(2, hlc - 1), entry(3, hlc - 2)));
-        return new KeyRecord(0, List.of(Sibling.value(new Dot(hlc, new Actor(1, 1)), new byte[VALUE_BYTES])), context);
+        return new KeyRecord(
+                KeyOwnership.LEADERLESS,
+                List.of(Sibling.value(new Dot(hlc, new Actor(1, 1)), new byte[VALUE_BYTES])),
+                context);
     }
 
     private static Context.Entry entry(long store, long hlc) {
@@ -34,7 +37,8 @@ public class RecordBench {
     /** Of a store that has not seen the others. */
     private static KeyRecord alone(long store, long hlc) {
         Dot dot = new Dot(hlc, new Actor(store, 1));
-        return new KeyRecord(0, List.of(Sibling.value(dot, new byte[VALUE_BYTES])), Context.of(dot));
+        return new KeyRecord(
+                KeyOwnership.LEADERLESS, List.of(Sibling.value(dot, new byte[VALUE_BYTES])), Context.of(dot));
     }
 
     @Benchmark

@@ -20,13 +20,13 @@ class RecordCodecTest {
     @Test
     void formOneStaysAsItIs() {
         KeyRecord record = new KeyRecord(
-                2,
+                KeyOwnership.OWNED,
                 List.of(
                         Sibling.value(new Dot(0x0203, B), new byte[] {7, 8}),
                         new Sibling(new Dot(0x0202, B), new byte[0], false, 200),
                         Sibling.tombstone(new Dot(0x0101, A))),
                 Context.of(List.of(new Context.Entry(A, 0x0101), new Context.Entry(B, 0x0203))));
-        String head = "02" // generation
+        String head = "02" // ownership
                 + "02" // context entries
                 + "000000000000000a" + "01" + "0000000000000101"
                 + "b000000000000000" + "ac02" + "0000000000000203"
@@ -46,8 +46,10 @@ class RecordCodecTest {
 
     @Test
     void theUsualKeyTakes24BytesOfTheIndex() {
-        KeyRecord record =
-                new KeyRecord(0, List.of(Sibling.value(new Dot(5, A), new byte[100])), Context.of(new Dot(5, A)));
+        KeyRecord record = new KeyRecord(
+                KeyOwnership.LEADERLESS,
+                List.of(Sibling.value(new Dot(5, A), new byte[100])),
+                Context.of(new Dot(5, A)));
 
         assertThat(RecordCodec.encode(record.meta())).hasSize(24);
     }
@@ -122,11 +124,12 @@ class RecordCodecTest {
             value = {
                 "''|form needs 1 bytes, but 0 are left (byte 0)",
                 "21|form 0x21 is not that of a record, 0x11 (byte 0)",
-                "11|generation needs 1 bytes, but 0 are left (byte 1)",
-                "11 8000|generation is written with more bytes than it needs (byte 1)",
-                "11 8080808008|generation is 2147483648, at most 2147483647 is allowed (byte 1)",
-                "11 ffffffffffffffffff01|generation is 18446744073709551615, at most 2147483647 is allowed (byte 1)",
-                "11 ffffffffffffffffffff01|generation has no end (byte 1)",
+                "11|ownership needs 1 bytes, but 0 are left (byte 1)",
+                "11 04|ownership 4 is not known (byte 1)",
+                "11 8000|ownership is written with more bytes than it needs (byte 1)",
+                "11 8080808008|ownership is 2147483648, at most 2147483647 is allowed (byte 1)",
+                "11 ffffffffffffffffff01|ownership is 18446744073709551615, at most 2147483647 is allowed (byte 1)",
+                "11 ffffffffffffffffffff01|ownership has no end (byte 1)",
                 "11 00 ffff01|number of context entries is 32767, but only 0 bytes follow (byte 2)",
                 "11 00 818002|number of context entries is 32769, at most 32768 is allowed (byte 2)",
                 "11 00 01 000000000000000a 01 00000000000001|number of context entries is 1, but only 16 bytes follow"
@@ -174,7 +177,7 @@ class RecordCodecTest {
     @Test
     void theLargestRecordReadsBack() {
         Sibling megabyte = Sibling.value(new Dot(5, A), new byte[1 << 20]);
-        KeyRecord record = new KeyRecord(0, List.of(megabyte), Context.of(new Dot(5, A)));
+        KeyRecord record = new KeyRecord(KeyOwnership.LEADERLESS, List.of(megabyte), Context.of(new Dot(5, A)));
 
         assertThat(RecordCodec.decode(RecordCodec.encode(record))).isEqualTo(record);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class VersionValuesTest {
@@ -116,7 +117,7 @@ class VersionValuesTest {
         Sibling five = Sibling.value(new Dot(5, A), new byte[3]);
         Sibling four = Sibling.tombstone(new Dot(4, A));
         Context context = Context.of(new Dot(5, A));
-        KeyRecord record = new KeyRecord(0, List.of(five, four), context);
+        KeyRecord record = new KeyRecord(KeyOwnership.LEADERLESS, List.of(five, four), context);
 
         assertThat(record.greatest()).contains(new Dot(5, A));
         assertThat(record.meta().greatest()).contains(new Dot(5, A));
@@ -126,13 +127,15 @@ class VersionValuesTest {
         assertThat(KeyRecord.EMPTY.greatest()).isEmpty();
         assertThat(RecordMeta.EMPTY.greatest()).isEmpty();
         assertThat(KeyRecord.EMPTY.meta()).isEqualTo(RecordMeta.EMPTY);
-        assertThatThrownBy(() -> new KeyRecord(-1, List.of(), Context.EMPTY))
-                .hasMessage("generation -1: 0..2147483647 is allowed");
-        assertThatThrownBy(() -> new KeyRecord(0, List.of(four, five), context))
+        assertThat(Stream.of(KeyOwnership.values()).map(KeyOwnership::code)).containsExactly(0, 1, 2, 3);
+        assertThat(KeyOwnership.ofCode(-1)).isNull();
+        assertThat(KeyOwnership.ofCode(4)).isNull();
+        assertThatThrownBy(() -> new KeyRecord(KeyOwnership.LEADERLESS, List.of(four, five), context))
                 .hasMessageStartingWith("siblings must descend strictly by dot");
-        assertThatThrownBy(() -> new KeyRecord(0, List.of(five, five), context))
+        assertThatThrownBy(() -> new KeyRecord(KeyOwnership.LEADERLESS, List.of(five, five), context))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new RecordMeta(0, List.of(five.meta()), Context.of(new Dot(4, A))))
+        assertThatThrownBy(
+                        () -> new RecordMeta(KeyOwnership.LEADERLESS, List.of(five.meta()), Context.of(new Dot(4, A))))
                 .hasMessageStartingWith("the context must cover each sibling");
     }
 }
