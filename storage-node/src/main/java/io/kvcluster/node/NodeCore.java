@@ -23,6 +23,7 @@ import io.kvcluster.node.membership.LocalState;
 import io.kvcluster.node.membership.Members;
 import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.membership.RingKeeper;
+import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerConfig;
 import io.kvcluster.node.peer.PeerNetwork;
 import io.kvcluster.node.peer.PeerWiring;
@@ -38,7 +39,6 @@ import io.kvcluster.node.replica.ReplicaEvents;
 import io.kvcluster.node.replica.Replicas;
 import io.kvcluster.node.replica.StoreFindings;
 import io.kvcluster.node.resolver.Resolvers;
-import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.Transport;
@@ -134,15 +134,19 @@ public final class NodeCore {
     }
 
     private final Listeners listeners;
-    private final Clock clock;
+    private final Environment environment;
+    private final Settings settings;
     private final List<Loop> loops;
     private final Loop ringLoop;
     private final Loop peerLoop;
     private final Store store;
+    private final LocalState self;
     private final RingKeeper keeper;
+    private final NodeHlc hlc;
     private final AddressBook addresses;
     private final PeerNetwork peers;
     private final Members members;
+    private final RingPolicies policies;
     private final List<PartitionReplica> replicas;
     private final Coordination coordination;
     private final ExclusionGate clients;
@@ -159,136 +163,127 @@ public final class NodeCore {
     public NodeCore(World world, Settings settings, NodeRules rules, Listeners listeners, BooleanSupplier ready)
             throws StoreException {
         this.listeners = listeners;
-        Environment environment = world.environment();
-        clock = environment.clock();
+        this.environment = world.environment();
+        this.settings = settings;
 
-        // 1. the store: lock, identity, log; the index may still be rebuilt when it returns
+        // 1. The store. Its index may still be rebuilding when it opens.
         loops = List.copyOf(environment.newCores(settings.loops(), Limits.LOOP_MAILBOX));
         StoreFindings findings = new StoreFindings(settings.store().partitions(), listeners.store());
         store = Store.open(settings.store(), environment, world.indexes(), loops.toArray(Loop[]::new), findings);
         RecordStore records = rules.records(store);
 
-        // 2. the ring of the last life, and the peers that it names
+        // 2. The ring and the peers.
         ringLoop = environment.newLoop("ring", SERVICE_MAILBOX);
         peerLoop = environment.newLoop("peer", SERVICE_MAILBOX);
         DataDirectory identity = new DataDirectory(store);
-        LocalState self = new LocalState(
+        self = localState(identity, ready);
+        keeper = new RingKeeper(identity, environment.disk(), ringLoop);
+        MembersClock time = new MembersClock(environment.clock());
+        hlc = new NodeHlc(rules.time(time, environment.clock()), records.hlcFloor());
+        peers = newPeers(world.peers(), time);
+        addresses = new AddressBook(self.storeId(), environment.disk(), ringLoop, peers::targets);
+        members = new Members(self, keeper, peers::reports, addresses::ownAddress, environment.clock());
+        NodeContext node = new NodeContext(self.storeId(), environment.clock(), keeper::current, loops, peers);
+
+        // 3. The data plane. Raft and repair stop if a forced recovery excludes this store.
+        policies = new RingPolicies(keeper::current);
+        replicas = newReplicas(records, findings, rules);
+        NodeContext unlessExcluded = node.withRings(keeper::currentUnlessExcluded);
+        groups = newGroups(unlessExcluded, rules);
+        repair = rules.repair(repairSetup(unlessExcluded), listeners.repair());
+        coordination = rules.coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
+        clients = new ExclusionGate(settings.name(), keeper, coordination);
+
+        // 4. The handlers of peer requests.
+        requests = new RequestTable(new RequestTable.Setup(node, replicas.size(), listeners.operations()::overloaded));
+        coordination.serve(requests);
+        repair.serve(requests);
+        groups.serve(requests);
+    }
+
+    private LocalState localState(DataDirectory identity, BooleanSupplier ready) {
+        return new LocalState(
                 settings.name(),
                 settings.address(),
                 identity,
                 () -> store.report().durableLsn(),
                 ready,
                 () -> store.space() != LogSpace.AVAILABLE);
-        keeper = new RingKeeper(identity, environment.disk(), ringLoop);
-        MembersClock time = new MembersClock(environment.clock());
-        NodeHlc hlc = new NodeHlc(rules.time(time, environment.clock()), records.hlcFloor());
-        peers = new PeerNetwork(
+    }
+
+    private PeerNetwork newPeers(Transport<PeerFrame> transport, MembersClock time) {
+        return new PeerNetwork(
                 settings.peers(),
                 new PeerWiring(
                         self,
                         keeper,
                         hlc,
-                        world.peers(),
+                        transport,
                         environment.clock(),
                         time,
                         environment.newRandom("peers"),
                         peerLoop,
                         loops));
-        addresses = new AddressBook(self.storeId(), environment.disk(), ringLoop, peers::targets);
-        members = new Members(self, keeper, peers::reports, addresses::ownAddress, environment.clock());
+    }
 
-        // 3. the data plane
-        RingPolicies policies = new RingPolicies(keeper::current);
-        replicas = Replicas.of(
-                settings.store().partitions(),
-                loops,
-                new Replicas.Shared(
-                        rules.actor(store.identity()),
-                        records,
-                        findings,
-                        rules.gate(keeper::current, self.storeId()),
-                        policies,
-                        hlc::newClock,
-                        hlc,
-                        rules.ending(keeper::current, self.storeId()),
-                        listeners.replicas(),
-                        rules.showsDurableOnly(),
-                        rules::keeps));
+    private List<PartitionReplica> newReplicas(RecordStore records, StoreFindings findings, NodeRules rules) {
+        Replicas.Shared shared = new Replicas.Shared(
+                rules.actor(store.identity()),
+                records,
+                findings,
+                rules.gate(keeper::current, self.storeId()),
+                policies,
+                hlc::newClock,
+                hlc,
+                rules.ending(keeper::current, self.storeId()),
+                listeners.replicas(),
+                rules.showsDurableOnly(),
+                rules::keeps);
+        return Replicas.of(settings.store().partitions(), loops, shared);
+    }
 
-        // 4. groups of replicas, for level strong
-        groups = new Groups(
-                new Groups.Setup(
-                        self.storeId(),
-                        environment.clock(),
-                        keeper::currentUnlessExcluded,
-                        policies,
-                        replicas,
-                        loops,
-                        () -> environment.newRandom("groups"),
-                        peers,
-                        store.raftLog(),
-                        store::space,
-                        store::headroomBytes,
-                        this::copyWanted,
-                        this::fenced,
-                        () -> {
-                            self.requireProtocol(PeerNetwork.GROUPS);
-                            peers.judgeAgain();
-                        },
-                        rules.groups(settings.groups())),
-                listeners.groups());
-        // 5. repair
-        repair = rules.repair(
-                new RepairSetup(
-                        self.storeId(),
-                        environment.clock(),
-                        keeper::currentUnlessExcluded,
-                        replicas.stream().map(PartitionReplica::repair).toList(),
-                        loops,
-                        peers,
-                        store.hints(),
-                        store,
-                        environment.newRandom("repair"),
-                        settings.repair(),
-                        self::publishGaveUpTo,
-                        groupProgress(groups)),
-                listeners.repair());
+    private Groups newGroups(NodeContext node, NodeRules rules) {
+        Groups.Setup setup = new Groups.Setup(
+                node,
+                policies,
+                replicas,
+                new Groups.Storage(store.raftLog(), store::space, store::headroomBytes),
+                new Groups.Callbacks(this::copyWanted, this::fenced, this::requireRaftSupport),
+                () -> environment.newRandom("groups"),
+                rules.groups(settings.groups()));
+        return new Groups(setup, listeners.groups());
+    }
 
-        // 6. clients' operations
-        coordination = rules.coordination(
-                new Coordination.Setup(
-                        settings.name(),
-                        self.storeId(),
-                        environment.clock(),
-                        keeper::current,
-                        policies,
-                        replicas,
-                        loops,
-                        peers,
-                        hlc,
-                        settings.operations(),
-                        new Coordination.Custom(
-                                policies::resolver,
-                                new Resolvers(
-                                        world.resolvers(),
-                                        environment.newWorker("resolver", Resolvers.THREADS, Resolvers.QUEUE),
-                                        listeners.operations())),
-                        missedWrites(repair),
-                        groups),
-                listeners.operations());
-        clients = new ExclusionGate(settings.name(), keeper, coordination);
+    private RepairSetup repairSetup(NodeContext node) {
+        return new RepairSetup(
+                node,
+                replicas.stream().map(PartitionReplica::repair).toList(),
+                store.hints(),
+                store,
+                environment.newRandom("repair"),
+                settings.repair(),
+                self::publishGaveUpTo,
+                groupProgress(groups));
+    }
 
-        // 7. what peers ask for
-        requests = new RequestTable(new RequestTable.Setup(
-                keeper::current,
-                replicas.size(),
-                loops,
-                environment.clock(),
-                peers,
-                listeners.operations()::overloaded));
-        coordination.serve(requests);
-        repair.serve(requests);
-        groups.serve(requests);
+    private Coordination.Setup coordinationSetup(NodeContext node, Map<String, ConflictResolver> byName) {
+        Resolvers resolvers = new Resolvers(
+                byName, environment.newWorker("resolver", Resolvers.THREADS, Resolvers.QUEUE), listeners.operations());
+        return new Coordination.Setup(
+                settings.name(),
+                node,
+                policies,
+                replicas,
+                hlc,
+                settings.operations(),
+                new Coordination.Custom(policies::resolver, resolvers),
+                missedWrites(repair),
+                groups);
+    }
+
+    private void requireRaftSupport() {
+        self.requireProtocol(PeerNetwork.GROUPS);
+        peers.judgeAgain();
     }
 
     private static GroupProgress groupProgress(Groups groups) {
@@ -324,7 +319,7 @@ public final class NodeCore {
      * A strong read makes the leader complete the key's promotion, which resolves the fence. The result is discarded.
      */
     private void fenced(int partition, Key key) {
-        long deadline = clock.nanos() + FENCE_NANOS;
+        long deadline = environment.clock().nanos() + FENCE_NANOS;
         RequestContext request = new RequestContext(ConsistencyLevel.STRONG, deadline, "", false, null);
         handler().handle(new Command.Get(key, request), _ -> {});
     }

@@ -2,16 +2,13 @@ package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.coordinator.GroupLeaders;
-import io.kvcluster.node.peer.Peers;
+import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.replica.PartitionReplica;
-import io.kvcluster.node.seams.Clock;
-import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
-import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,28 +22,35 @@ import org.jspecify.annotations.Nullable;
 
 /** The entry point of this package: routes calls to the Raft groups on each partition's loop. */
 public final class Groups implements GroupLeaders {
-    /** Dependencies. */
+    /**
+     * Dependencies.
+     *
+     * @param replicas indexed by partition
+     * @param randoms creates one random generator per loop
+     */
     public record Setup(
-            String storeId,
-            Clock clock,
-            Supplier<@Nullable Ring> rings,
+            NodeContext node,
             Supplier<ConflictPolicy> policies,
             List<PartitionReplica> replicas,
-            List<Loop> loops,
+            Storage storage,
+            Callbacks callbacks,
             Supplier<RandomGenerator> randoms,
-            Peers peers,
-            RaftLog log,
-            Supplier<LogSpace> space,
-            LongSupplier headroom,
-            CopyRequests copies,
-            FencedKeys fenced,
-            Runnable firstGroup,
             GroupSettings settings) {
         public Setup {
             replicas = List.copyOf(replicas);
-            loops = List.copyOf(loops);
         }
     }
+
+    /** @param headroom the bytes of records for which the disk is guaranteed to have space */
+    public record Storage(RaftLog log, Supplier<LogSpace> space, LongSupplier headroom) {}
+
+    /**
+     * Work that the groups delegate to the rest of the node.
+     *
+     * @param firstGroup runs, on any thread, when this store joins its first group; peers without Raft support are
+     *     refused from then on
+     */
+    public record Callbacks(CopyRequests copies, FencedKeys fenced, Runnable firstGroup) {}
 
     /** Starts state transfers. Called on the partition's loop. */
     public interface CopyRequests {
@@ -97,29 +101,37 @@ public final class Groups implements GroupLeaders {
 
     public Groups(Setup setup, GroupEvents events) {
         this.setup = setup;
-        this.capable = new CapableMembers(setup.storeId(), setup.rings(), setup.peers(), setup.firstGroup());
-        this.tally = new GroupTally(setup.storeId(), setup.replicas().size(), events);
+        this.capable = new CapableMembers(
+                setup.node().storeId(),
+                setup.node().rings(),
+                setup.node().peers(),
+                setup.callbacks().firstGroup());
+        this.tally = new GroupTally(setup.node().storeId(), setup.replicas().size(), events);
         this.followed = new FollowedLeaders(setup.replicas().size());
-        for (int i = 0; i < setup.loops().size(); i++) {
+        for (int i = 0; i < setup.node().loops().size(); i++) {
             RandomGenerator random = setup.randoms().get();
             RaftMemory memory = new RaftMemory(
-                    setup.settings().memoryBytes() / setup.loops().size(),
-                    () -> setup.headroom().getAsLong() / setup.loops().size());
+                    setup.settings().memoryBytes() / setup.node().loops().size(),
+                    () -> setup.storage().headroom().getAsLong()
+                            / setup.node().loops().size());
             GroupTies ties = new GroupTies(
-                    setup.storeId(),
-                    setup.loops().get(i),
-                    setup.clock(),
+                    setup.node().storeId(),
+                    setup.node().loops().get(i),
+                    setup.node().clock(),
                     random,
                     setup.settings(),
-                    setup.peers(),
-                    setup.log(),
-                    setup.space(),
+                    setup.node().peers(),
+                    setup.storage().log(),
+                    setup.storage().space(),
                     memory,
-                    new EntryLoader(setup.log(), memory),
-                    setup.copies(),
+                    new EntryLoader(setup.storage().log(), memory),
+                    setup.callbacks().copies(),
                     tally,
                     new DelaySettings(random),
-                    new Confirmations(setup.loops().get(i), setup.clock(), setup.peers()),
+                    new Confirmations(
+                            setup.node().loops().get(i),
+                            setup.node().clock(),
+                            setup.node().peers()),
                     followed);
             loops.add(new LoopGroups(i, setup, ties, capable));
         }

@@ -85,7 +85,7 @@ final class LoopGroups {
         this.setup = setup;
         this.groups = HashMap.newHashMap(2 * setup.replicas().size());
         this.ties = ties;
-        this.fences = new LeftFences(setup.fenced());
+        this.fences = new LeftFences(setup.callbacks().fenced());
         this.links = new ReturnedLinks(ties.peers());
         this.salvage = new LogSalvage(ties);
     }
@@ -232,7 +232,7 @@ final class LoopGroups {
     private void lookForFences() {
         for (int partition = number;
                 partition < setup.replicas().size();
-                partition += setup.loops().size()) {
+                partition += setup.node().loops().size()) {
             fences.look(partition, setup.replicas().get(partition).group());
         }
         fences.end();
@@ -243,7 +243,7 @@ final class LoopGroups {
     /** Also runs before a message is handled, because the message may have waited for this ring. */
     @SuppressWarnings("ReferenceEquality") // a false mismatch only repeats the update
     private void followRing() {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (ring != null && ring != followed) {
             boolean first = followed == null;
             followed = ring;
@@ -290,7 +290,7 @@ final class LoopGroups {
         }
         for (int partition = number;
                 partition < setup.replicas().size();
-                partition += setup.loops().size()) {
+                partition += setup.node().loops().size()) {
             if (ring.isWrittenByLeader(partition) && takesPart(ring, partition)) {
                 with(partition, () -> {});
             }
@@ -300,7 +300,7 @@ final class LoopGroups {
     private List<MovingGroup> moving(Ring ring) {
         List<MovingGroup> found = new ArrayList<>();
         for (int partition : ring.moving()) {
-            if (partition % setup.loops().size() == number && ring.isHolder(partition, ties.storeId())) {
+            if (partition % setup.node().loops().size() == number && ring.isHolder(partition, ties.storeId())) {
                 long changedEpoch = ring.changedEpoch(partition);
                 found.add(new MovingGroup(partition, changedEpoch, lacksEntriesBefore(partition, changedEpoch)));
             }
@@ -351,7 +351,7 @@ final class LoopGroups {
     private void wakeKept() {
         for (int partition = number;
                 partition < setup.replicas().size();
-                partition += setup.loops().size()) {
+                partition += setup.node().loops().size()) {
             int each = partition;
             unknown.add(each);
             open(each, kept -> kept.state() != null || !kept.whole());
@@ -409,7 +409,7 @@ final class LoopGroups {
         Opening begun = new Opening(wanted);
         opening.put(partition, begun);
         ties.log().kept(partition, HeldEntry::summarize, kept -> {
-            Ring ring = setup.rings().get();
+            Ring ring = setup.node().rings().get();
             GroupSide copy = setup.replicas().get(partition).group();
             if (ring == null || !takesPart(ring, partition) || copy.judge(ring.epoch()) != null) {
                 damagedAtStart.remove(partition);
@@ -483,7 +483,7 @@ final class LoopGroups {
 
     /** A store that a forced recovery excluded has no current ring. Its operations in flight end under the last one. */
     private Ring ring() {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         return ring != null ? ring : Objects.requireNonNull(followed, "a Raft group is running without a ring");
     }
 

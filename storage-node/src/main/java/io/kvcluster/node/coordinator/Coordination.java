@@ -3,14 +3,11 @@ package io.kvcluster.node.coordinator;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
-import io.kvcluster.node.peer.Peers;
+import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.resolver.Resolvers;
-import io.kvcluster.node.seams.Clock;
-import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.ConflictPolicy;
-import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,60 +27,24 @@ public final class Coordination {
     public record Custom(Supplier<@Nullable String> name, Resolvers resolvers) {}
 
     /**
-     * The rooms that it is wired to.
+     * Dependencies.
      *
-     * @param rings the ring in use, null before the first; any thread
-     * @param replicas by partition
-     * @param custom null when there are no resolvers
-     * @param loops partition p belongs to loop p mod size; each is one of the peers' asking loops
-     * @param missed hears of writes that replicas missed
-     * @param groups the partitions' Raft groups
+     * @param replicas indexed by partition
+     * @param custom null if there are no custom resolvers
+     * @param missed notified of replicas that missed a write
      */
     public record Setup(
             String nodeName,
-            String storeId,
-            Clock clock,
-            Supplier<@Nullable Ring> rings,
+            NodeContext node,
             Supplier<ConflictPolicy> policies,
             List<PartitionReplica> replicas,
-            List<Loop> loops,
-            Peers peers,
             NodeHlc hlc,
             OperationSettings settings,
             @Nullable Custom custom,
             MissedWrites missed,
             GroupLeaders groups) {
-        /** Without resolvers of users, and without repair. */
-        public Setup(
-                String nodeName,
-                String storeId,
-                Clock clock,
-                Supplier<@Nullable Ring> rings,
-                Supplier<ConflictPolicy> policies,
-                List<PartitionReplica> replicas,
-                List<Loop> loops,
-                Peers peers,
-                NodeHlc hlc,
-                OperationSettings settings) {
-            this(
-                    nodeName,
-                    storeId,
-                    clock,
-                    rings,
-                    policies,
-                    replicas,
-                    loops,
-                    peers,
-                    hlc,
-                    settings,
-                    null,
-                    MissedWrites.NONE,
-                    GroupLeaders.NONE);
-        }
-
         public Setup {
             replicas = List.copyOf(replicas);
-            loops = List.copyOf(loops);
         }
     }
 
@@ -95,23 +56,35 @@ public final class Coordination {
     Coordination(Setup setup, OperationEvents events, Quorum.Rule rule) {
         Replication.Node node = new Replication.Node(
                 setup.nodeName(),
-                setup.storeId(),
-                setup.clock(),
-                setup.peers(),
+                setup.node().storeId(),
+                setup.node().clock(),
+                setup.node().peers(),
                 setup.hlc(),
                 new Resolution(setup.custom(), setup.hlc()),
-                new RecordContexts(setup.rings(), setup.hlc()::current),
+                new RecordContexts(setup.node().rings(), setup.hlc()::current),
                 events,
                 setup.settings(),
                 rule,
                 setup.missed(),
-                new RingInUse(setup.rings()));
+                new RingInUse(setup.node().rings()));
         ListingBarrier barrier = new ListingBarrier(setup);
         PartitionListing listing = new PartitionListing(node, setup, barrier);
         this.coordinator = new Coordinator(
-                node, setup.rings(), setup.policies(), setup.replicas(), setup.groups(), listing, setup.loops());
-        this.requests = new PeerRequests(setup.replicas(), setup.rings(), coordinator, setup.clock(), events);
-        this.localKeys = new LocalKeys(setup.replicas(), setup.loops(), setup.rings(), barrier);
+                node,
+                setup.node().rings(),
+                setup.policies(),
+                setup.replicas(),
+                setup.groups(),
+                listing,
+                setup.node().loops());
+        this.requests = new PeerRequests(
+                setup.replicas(),
+                setup.node().rings(),
+                coordinator,
+                setup.node().clock(),
+                events);
+        this.localKeys = new LocalKeys(
+                setup.replicas(), setup.node().loops(), setup.node().rings(), barrier);
         this.finder = new KeySearch(setup, localKeys);
     }
 

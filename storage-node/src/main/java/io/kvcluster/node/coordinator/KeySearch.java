@@ -51,13 +51,13 @@ final class KeySearch implements KeyFinder {
 
     KeySearch(Coordination.Setup setup, LocalKeys own) {
         this.name = setup.nodeName();
-        this.storeId = setup.storeId();
-        this.rings = setup.rings();
+        this.storeId = setup.node().storeId();
+        this.rings = setup.node().rings();
         this.policies = setup.policies();
         this.own = own;
-        this.peers = setup.peers();
-        this.loop = setup.loops().getFirst();
-        this.clock = setup.clock();
+        this.peers = setup.node().peers();
+        this.loop = setup.node().loops().getFirst();
+        this.clock = setup.node().clock();
     }
 
     @Override

@@ -22,9 +22,9 @@ final class ListingBarrier {
     private final String storeId;
 
     ListingBarrier(Coordination.Setup setup) {
-        this.rings = setup.rings();
+        this.rings = setup.node().rings();
         this.groups = setup.groups();
-        this.storeId = setup.storeId();
+        this.storeId = setup.node().storeId();
     }
 
     /** Call on the partition's loop; {@code then} runs there. */

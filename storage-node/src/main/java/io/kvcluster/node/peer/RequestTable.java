@@ -1,6 +1,5 @@
 package io.kvcluster.node.peer;
 
-import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,22 +30,10 @@ public final class RequestTable implements PeerRequestHandler {
     /**
      * The dependencies of the table.
      *
-     * @param rings supplies the current ring, or null before the first; thread-safe
      * @param partitions the number of partitions
-     * @param loops partition p belongs to loop p mod size
      * @param overloaded runs, on any thread, when requests are rejected because a loop's mailbox is full
      */
-    public record Setup(
-            Supplier<@Nullable Ring> rings,
-            int partitions,
-            List<Loop> loops,
-            Clock clock,
-            Peers peers,
-            Runnable overloaded) {
-        public Setup {
-            loops = List.copyOf(loops);
-        }
-    }
+    public record Setup(NodeContext node, int partitions, Runnable overloaded) {}
 
     private final Setup setup;
     private final Map<BodyCase, Service> ofPartitions = new EnumMap<>(BodyCase.class);
@@ -69,9 +55,10 @@ public final class RequestTable implements PeerRequestHandler {
 
     @Override
     public void handle(String fromStoreId, List<PeerMessage> messages, Responder responder) {
-        @Nullable List<PeerRequest>[] byLoop = newLists(setup.loops().size());
+        @Nullable List<PeerRequest>[] byLoop = newLists(setup.node().loops().size());
         for (PeerMessage message : messages) {
-            PeerRequest request = new PeerRequest(fromStoreId, message, responder, setup.rings());
+            PeerRequest request = new PeerRequest(
+                    fromStoreId, message, responder, setup.node().rings());
             Service atOnce = ofNode.get(message.getBodyCase());
             int partition = request.partition();
             if (atOnce != null) {
@@ -91,13 +78,13 @@ public final class RequestTable implements PeerRequestHandler {
         for (int loop = 0; loop < byLoop.length; loop++) {
             List<PeerRequest> ofLoop = byLoop[loop];
             if (ofLoop != null) {
-                post(setup.loops().get(loop), ofLoop);
+                post(setup.node().loops().get(loop), ofLoop);
             }
         }
     }
 
     private void post(Loop loop, List<PeerRequest> requests) {
-        long arrived = setup.clock().nanos();
+        long arrived = setup.node().clock().nanos();
         if (!loop.offer(() -> requests.forEach(request -> serveInTime(loop, request, arrived)))) {
             setup.overloaded().run();
             requests.forEach(request -> request.refuse(PeerStatus.PEER_OVERLOADED));
@@ -107,11 +94,11 @@ public final class RequestTable implements PeerRequestHandler {
     // --- on the loop
 
     private void serveInTime(Loop loop, PeerRequest request, long arrived) {
-        if (setup.clock().nanos() - arrived > request.deadlineNanos()) {
+        if (setup.node().clock().nanos() - arrived > request.deadlineNanos()) {
             request.refuse(PeerStatus.PEER_EXPIRED);
             return;
         }
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (ring == null || ring.epoch() < request.epoch()) {
             loop.after(RING_POLL_NANOS, () -> serveInTime(loop, request, arrived));
             return;
@@ -128,7 +115,7 @@ public final class RequestTable implements PeerRequestHandler {
         try {
             service.serve(request);
         } catch (UnreadableException bad) {
-            setup.peers().unreadable(request.storeId(), bad);
+            setup.node().peers().unreadable(request.storeId(), bad);
             request.refuse(PeerStatus.PEER_FAILED);
         }
     }

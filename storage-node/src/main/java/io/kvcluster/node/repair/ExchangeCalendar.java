@@ -39,7 +39,7 @@ final class ExchangeCalendar {
                 .removeIf(store -> replicas.stream()
                         .noneMatch(member -> member.getStoreId().equals(store)));
         for (Member member : replicas) {
-            if (!member.getStoreId().equals(setup.storeId())) {
+            if (!member.getStoreId().equals(setup.node().storeId())) {
                 pairs.computeIfAbsent(member.getStoreId(), store -> new Pair(store, firstDueNanos));
             }
         }
@@ -66,7 +66,7 @@ final class ExchangeCalendar {
     void markDirty(Pair pair) {
         pair.dirty = true;
         if (pair.backoffNanos == 0) {
-            pair.dueNanos = Math.min(pair.dueNanos, setup.clock().nanos());
+            pair.dueNanos = Math.min(pair.dueNanos, setup.node().clock().nanos());
         }
     }
 
@@ -91,7 +91,7 @@ final class ExchangeCalendar {
      * Returns null if none is due.
      */
     @Nullable Pair due(Predicate<String> reachable) {
-        long now = setup.clock().nanos();
+        long now = setup.node().clock().nanos();
         Pair longest = null;
         for (Pair pair : pairs.values()) {
             boolean due = pair.dueNanos - now <= 0 && reachable.test(pair.storeId);
@@ -112,14 +112,15 @@ final class ExchangeCalendar {
     void ended(Pair pair) {
         pair.first = false;
         pair.backoffNanos = 0;
-        pair.dueNanos = setup.clock().nanos()
+        pair.dueNanos = setup.node().clock().nanos()
                 + (pair.dirty ? 0 : setup.config().interval().toNanos());
     }
 
     /** Like {@link #ended}, for a session that the peer initiated. */
     void endedByPeer(Pair pair) {
         if (!pair.dirty) {
-            pair.dueNanos = setup.clock().nanos() + setup.config().interval().toNanos();
+            pair.dueNanos =
+                    setup.node().clock().nanos() + setup.config().interval().toNanos();
         }
     }
 
@@ -128,15 +129,16 @@ final class ExchangeCalendar {
         long most = setup.config().retryMax().toNanos();
         pair.backoffNanos =
                 Math.clamp(pair.backoffNanos * 2, setup.config().retryAfter().toNanos(), most);
-        pair.dueNanos = setup.clock().nanos() + pair.backoffNanos;
+        pair.dueNanos = setup.node().clock().nanos() + pair.backoffNanos;
     }
 
     /** Schedules an early retry, with jitter so that competing replicas do not collide again. */
     void busy(Pair pair) {
         pair.dirty = true;
         long spread = Math.floorMod(
-                (setup.storeId() + pair.storeId).hashCode() * 31L + pair.busyTries++ * 7_919L, BUSY_SPREAD_MILLIS);
-        pair.dueNanos = setup.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(BUSY_MILLIS + spread);
+                (setup.node().storeId() + pair.storeId).hashCode() * 31L + pair.busyTries++ * 7_919L,
+                BUSY_SPREAD_MILLIS);
+        pair.dueNanos = setup.node().clock().nanos() + TimeUnit.MILLISECONDS.toNanos(BUSY_MILLIS + spread);
     }
 
     // --- one session at a time
@@ -154,7 +156,7 @@ final class ExchangeCalendar {
 
     /** Returns true while the replica is reserved for a session that a peer initiated. */
     boolean lent() {
-        return !lentTo.isEmpty() && lentUntilNanos - setup.clock().nanos() > 0;
+        return !lentTo.isEmpty() && lentUntilNanos - setup.node().clock().nanos() > 0;
     }
 
     /**
@@ -167,7 +169,9 @@ final class ExchangeCalendar {
         }
         Exchange own = driven;
         if (own != null) {
-            boolean theirsFirst = own.peer().equals(storeId) && own.opening() && storeId.compareTo(setup.storeId()) < 0;
+            boolean theirsFirst = own.peer().equals(storeId)
+                    && own.opening()
+                    && storeId.compareTo(setup.node().storeId()) < 0;
             if (!theirsFirst) {
                 return false;
             }
@@ -189,7 +193,8 @@ final class ExchangeCalendar {
     }
 
     private void extend() {
-        lentUntilNanos = setup.clock().nanos() + setup.config().askDeadline().toNanos();
+        lentUntilNanos =
+                setup.node().clock().nanos() + setup.config().askDeadline().toNanos();
     }
 
     void giveBack(String storeId) {

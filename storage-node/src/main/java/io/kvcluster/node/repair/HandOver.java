@@ -61,7 +61,7 @@ final class HandOver {
     }
 
     void start() {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (ring == null || !isToGo(ring)) {
             done.accept(false);
             return;
@@ -87,8 +87,8 @@ final class HandOver {
 
     private boolean isToGo(Ring ring) {
         int partition = side.partition();
-        return !ring.isHolder(partition, setup.storeId())
-                || (ring.joins(partition, setup.storeId()) && side.copyBegun() != ring.copyEpoch(partition));
+        return !ring.isHolder(partition, setup.node().storeId())
+                || (ring.joins(partition, setup.node().storeId()) && side.copyBegun() != ring.copyEpoch(partition));
     }
 
     // --- 1. push
@@ -183,10 +183,10 @@ final class HandOver {
     // --- 2. delete, 3. start copying
 
     private void drop() {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (ring == null || !isToGo(ring)) {
             done.accept(false);
-        } else if (ring.joins(side.partition(), setup.storeId())) {
+        } else if (ring.joins(side.partition(), setup.node().storeId())) {
             long move = ring.copyEpoch(side.partition());
             LOG.info("event=copy-begins partition={} move={}", side.partition(), move);
             side.beginCopy(move, done);

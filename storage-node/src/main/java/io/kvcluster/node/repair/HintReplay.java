@@ -142,7 +142,7 @@ final class HintReplay {
     }
 
     private boolean tooOld(Hint hint) {
-        long ageMillis = setup.clock().wallMillis() - Hlc.millis(hint.hlc());
+        long ageMillis = setup.node().clock().wallMillis() - Hlc.millis(hint.hlc());
         return ageMillis > setup.config().hintWindow().toMillis();
     }
 

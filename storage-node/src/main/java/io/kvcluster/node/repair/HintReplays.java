@@ -36,7 +36,7 @@ final class HintReplays {
         this.setup = setup;
         this.events = events;
         this.queries = queries;
-        this.loop = setup.loops().get(number);
+        this.loop = setup.node().loops().get(number);
         this.dirty = dirty;
     }
 
@@ -46,11 +46,11 @@ final class HintReplays {
         if (replaying || !kept.recovered()) {
             return;
         }
-        long now = setup.clock().nanos();
+        long now = setup.node().clock().nanos();
         for (Map.Entry<Long, HintLog.Target> each : new TreeMap<>(kept.targets()).entrySet()) {
             long target = each.getKey();
             String storeId = HintWriter.storeId(target);
-            boolean mine = Long.remainderUnsigned(target, setup.loops().size()) == number;
+            boolean mine = Long.remainderUnsigned(target, setup.node().loops().size()) == number;
             if (!mine || each.getValue().hints() == 0 || notBefore.getOrDefault(storeId, now) - now > 0) {
                 continue;
             }
@@ -60,7 +60,7 @@ final class HintReplays {
                 events.hintDropped();
                 return;
             }
-            boolean up = setup.peers().isUp(storeId);
+            boolean up = setup.node().peers().isUp(storeId);
             if (up || tooOld(each.getValue())) {
                 replaying = true;
                 new HintReplay(setup, events, queries, loop, storeId, !up, dirty, () -> ended(storeId)).start();
@@ -70,12 +70,12 @@ final class HintReplays {
     }
 
     private boolean tooOld(HintLog.Target target) {
-        return setup.clock().wallMillis() - Hlc.millis(target.oldestHlc())
+        return setup.node().clock().wallMillis() - Hlc.millis(target.oldestHlc())
                 > setup.config().hintWindow().toMillis();
     }
 
     private void ended(String storeId) {
         replaying = false;
-        notBefore.put(storeId, setup.clock().nanos() + REST_NANOS);
+        notBefore.put(storeId, setup.node().clock().nanos() + REST_NANOS);
     }
 }

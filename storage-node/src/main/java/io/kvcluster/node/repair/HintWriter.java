@@ -28,7 +28,7 @@ final class HintWriter {
     }
 
     void missed(PartitionRepair partition, Key key, byte[] record, long hlc, String storeId, Loop loop) {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (ring == null || !ring.isHolder(partition.partition(), storeId)) {
             events.hintDropped();
             return;

@@ -62,7 +62,7 @@ final class LoopRepair {
             Runnable gaveUp) {
         this.setup = setup;
         this.events = events;
-        this.loop = setup.loops().get(number);
+        this.loop = setup.node().loops().get(number);
         this.partitions = List.copyOf(partitions);
         this.queries = new RepairQueries(setup, events, loop);
         this.scrubbing = new Scrubbing(setup, events, loop);
@@ -132,7 +132,7 @@ final class LoopRepair {
             return;
         }
         loop.after(setup.config().tick().toNanos(), this::tick);
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (ring == null) {
             return;
         }
@@ -200,7 +200,8 @@ final class LoopRepair {
 
     private void begin(PartitionRepair partition, Pair pair) {
         pair.dirty = false;
-        running = new Running(partition.partition(), pair.storeId, setup.clock().wallMillis());
+        running = new Running(
+                partition.partition(), pair.storeId, setup.node().clock().wallMillis());
         Exchange begun =
                 new Exchange(partition, pair, queries, setup.config(), events, end -> ended(partition, pair, end));
         exchange = begun;
@@ -250,7 +251,7 @@ final class LoopRepair {
     }
 
     private void followRing(List<PartitionRepair> changed) {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (!stopped && ring != null) {
             changed.forEach(partition -> partition.follow(ring));
             handOver();

@@ -67,8 +67,9 @@ final class PartitionRepair {
      * be drained first.
      */
     boolean follow(Ring ring) {
-        boolean holder = ring.isHolder(partition(), setup.storeId());
-        boolean begins = ring.joins(partition(), setup.storeId()) && side.copyBegun() != ring.copyEpoch(partition());
+        boolean holder = ring.isHolder(partition(), setup.node().storeId());
+        boolean begins =
+                ring.joins(partition(), setup.node().storeId()) && side.copyBegun() != ring.copyEpoch(partition());
         if (!holder || begins) {
             calendar.clear();
             watermark.forget();
@@ -109,7 +110,7 @@ final class PartitionRepair {
     private boolean proves(Ring ring) {
         return ring.moves(partition())
                 && ring.move(partition()).getPhase() == MovePhase.COPY
-                && ring.isTarget(partition(), setup.storeId());
+                && ring.isTarget(partition(), setup.node().storeId());
     }
 
     private void followSuspicion() {
@@ -156,18 +157,19 @@ final class PartitionRepair {
      * Members whose disk is gone, and stores that are no longer in the ring, are not waited for (ADR 17).
      */
     boolean othersGaveUp() {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         return ring != null
                 && ring.members().stream()
-                        .filter(member -> !member.getStoreId().equals(setup.storeId()))
+                        .filter(member ->
+                                !member.getStoreId().equals(setup.node().storeId()))
                         .filter(member -> !member.getDiskGone())
                         .allMatch(member ->
-                                setup.peers().gaveUpTo(member.getStoreId()) >= ring.changedEpoch(partition()));
+                                setup.node().peers().gaveUpTo(member.getStoreId()) >= ring.changedEpoch(partition()));
     }
 
     /** Returns the partition's change epoch in the current ring, which may be newer than the last applied ring. */
     long changedEpochNow() {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         return ring == null ? 0 : ring.changedEpoch(partition());
     }
 
@@ -180,14 +182,14 @@ final class PartitionRepair {
      * the ring that still have a disk.
      */
     List<String> others() {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (held() || ring == null) {
             return pairs().stream().map(pair -> pair.storeId).toList();
         }
         return ring.holders(partition()).stream()
                 .filter(member -> !member.getDiskGone())
                 .map(Member::getStoreId)
-                .filter(store -> !store.equals(setup.storeId()))
+                .filter(store -> !store.equals(setup.node().storeId()))
                 .toList();
     }
 
@@ -272,12 +274,12 @@ final class PartitionRepair {
 
     /** Records a completed session that this replica initiated. */
     void exchanged(Pair pair, Exchange.End.Complete end) {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (ring == null || calendar.pair(pair.storeId) != pair || !isUnder(ring.changedEpoch(partition()))) {
             return; // Ignore the result; the next tick starts over with the newer ring.
         }
         watermark.covered(pair, end.covered(), end.counts());
-        pair.lastEndMillis = setup.clock().wallMillis();
+        pair.lastEndMillis = setup.node().clock().wallMillis();
         pair.met = true;
         pair.vouched |= !end.peerSuspect();
         pair.proved |= !end.peerSuspect() && !end.peerLacksEntries();
@@ -304,7 +306,7 @@ final class PartitionRepair {
         watermark.proved(end.getCovered());
         watermark.covered(pair, end.getCovered(), pair.lentCounts);
         watermark.inherit(end.getRepairedUpTo());
-        pair.lastEndMillis = setup.clock().wallMillis();
+        pair.lastEndMillis = setup.node().clock().wallMillis();
         calendar.endedByPeer(pair);
         watermark.heard(storeId, end.getCoveredWithAll());
     }
@@ -316,13 +318,14 @@ final class PartitionRepair {
      * become true when a peer's liveness or the set of replicas changes.
      */
     void heal() {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (!(state instanceof Suspect(long changedEpoch)) || ring == null) {
             return;
         }
-        Healers healers = Healers.of(ring, partition(), setup.storeId());
+        Healers healers = Healers.of(ring, partition(), setup.node().storeId());
         List<String> vouched = healers.vouched(pairs());
-        if (!healers.areDone(pairs(), setup.peers()::isUp) || !setup.groups().hasRecordedDamage(partition())) {
+        if (!healers.areDone(pairs(), setup.node().peers()::isUp)
+                || !setup.groups().hasRecordedDamage(partition())) {
             return;
         }
         if (healers.areTooFew(vouched.size())) {
@@ -395,7 +398,7 @@ final class PartitionRepair {
 
     /** Returns true if the partition is moving. Tombstones are then kept for the joining and leaving replicas. */
     boolean movesNow() {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         return ring != null && ring.moves(partition());
     }
 

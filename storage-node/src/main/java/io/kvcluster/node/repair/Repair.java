@@ -20,13 +20,13 @@ public class Repair {
 
     public Repair(RepairSetup setup, RepairEvents events) {
         this.setup = setup;
-        long now = setup.clock().nanos();
+        long now = setup.node().clock().nanos();
         long spread = setup.config().startSpread().toNanos();
         for (RepairSide side : setup.sides()) {
             long firstDue = now + (spread == 0 ? 0 : setup.random().nextLong(spread));
             partitions.add(new PartitionRepair(setup, events, side, firstDue));
         }
-        int count = setup.loops().size();
+        int count = setup.node().loops().size();
         for (int number = 0; number < count; number++) {
             List<PartitionRepair> ofLoop = new ArrayList<>();
             for (int partition = number; partition < partitions.size(); partition += count) {
@@ -56,7 +56,7 @@ public class Repair {
     private void onEach(Consumer<LoopRepair> task) {
         for (int i = 0; i < loops.size(); i++) {
             LoopRepair each = loops.get(i);
-            setup.loops().get(i).post(() -> task.accept(each));
+            setup.node().loops().get(i).post(() -> task.accept(each));
         }
     }
 
@@ -108,7 +108,7 @@ public class Repair {
             done.accept(found);
             return;
         }
-        setup.loops().get(number).post(() -> {
+        setup.node().loops().get(number).post(() -> {
             found.addAll(loops.get(number).describe());
             describe(number + 1, found, done);
         });
@@ -134,6 +134,6 @@ public class Repair {
     }
 
     private Loop loopOf(int partition) {
-        return setup.loops().get(partition % setup.loops().size());
+        return setup.node().loops().get(partition % setup.node().loops().size());
     }
 }

@@ -29,8 +29,8 @@ final class RepairQueries {
         this.setup = setup;
         this.events = events;
         this.loop = loop;
-        this.budget =
-                new ByteBudget(setup.config().bytesPerSecond(), setup.clock().nanos());
+        this.budget = new ByteBudget(
+                setup.config().bytesPerSecond(), setup.node().clock().nanos());
     }
 
     /**
@@ -44,13 +44,14 @@ final class RepairQueries {
             int bytes,
             Consumer<PeerMessage> answered,
             Consumer<PeerFailure> failed) {
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (ring == null) {
             loop.post(() -> failed.accept(PeerFailure.NOT_SENT));
             return;
         }
         question.setEpoch(ring.epoch()).setPartition(partition);
-        long deadline = setup.clock().nanos() + setup.config().askDeadline().toNanos();
+        long deadline =
+                setup.node().clock().nanos() + setup.config().askDeadline().toNanos();
         AnswerListener listener = new AnswerListener() {
             @Override
             public void answered(PeerMessage answer) {
@@ -65,14 +66,14 @@ final class RepairQueries {
         };
         moved(question.build().getSerializedSize());
         if (bytes > BULK_MESSAGE_BYTES) {
-            setup.peers().ask(storeId, question, loop, deadline, listener);
+            setup.node().peers().ask(storeId, question, loop, deadline, listener);
         } else {
-            setup.peers().askInBulk(storeId, question, loop, deadline, listener);
+            setup.node().peers().askInBulk(storeId, question, loop, deadline, listener);
         }
     }
 
     private void moved(int bytes) {
-        budget.moved(bytes, setup.clock().nanos());
+        budget.moved(bytes, setup.node().clock().nanos());
         events.bytesMoved(bytes);
     }
 
@@ -88,24 +89,24 @@ final class RepairQueries {
 
     /** Returns the delay required by the rate limit and the peer; 0 or less if there is none. */
     long waitNanos(long notBeforeNanos) {
-        long now = setup.clock().nanos();
+        long now = setup.node().clock().nanos();
         return Math.max(budget.waitNanos(now), notBeforeNanos - now);
     }
 
     /** Reports a malformed message from the store. */
     void unreadable(String storeId, UnreadableException what) {
-        setup.peers().unreadable(storeId, what);
+        setup.node().peers().unreadable(storeId, what);
     }
 
     boolean reachable(String storeId) {
-        return setup.peers().isUp(storeId) && setup.peers().protocol(storeId) >= PROTOCOL;
+        return setup.node().peers().isUp(storeId) && setup.node().peers().protocol(storeId) >= PROTOCOL;
     }
 
     @Nullable Ring ring() {
-        return setup.rings().get();
+        return setup.node().rings().get();
     }
 
     long nanos() {
-        return setup.clock().nanos();
+        return setup.node().clock().nanos();
     }
 }

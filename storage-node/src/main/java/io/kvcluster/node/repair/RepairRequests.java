@@ -88,7 +88,7 @@ final class RepairRequests {
             request.refuse(refusal);
             return false;
         }
-        Ring ring = setup.rings().get();
+        Ring ring = setup.node().rings().get();
         if (ring != null) {
             partition.follow(ring);
         }

@@ -38,7 +38,7 @@ final class Scrubbing {
         this.events = events;
         this.loop = loop;
         this.budget = new ByteBudget(
-                setup.config().scrubBytesPerSecond(), setup.clock().nanos());
+                setup.config().scrubBytesPerSecond(), setup.node().clock().nanos());
     }
 
     /** Queues a partition, unless it is already queued or being scrubbed. */
@@ -48,7 +48,7 @@ final class Scrubbing {
         }
         waiting.add(partition);
         if (current == null && waiting.size() == 1) {
-            report = new ScrubReport(0, 0, 0, 0, 0, setup.clock().wallMillis(), 0);
+            report = new ScrubReport(0, 0, 0, 0, 0, setup.node().clock().wallMillis(), 0);
             loop.post(this::next);
         }
     }
@@ -78,7 +78,7 @@ final class Scrubbing {
         current = waiting.poll();
         after = Optional.empty();
         if (current == null) {
-            report = report.ended(setup.clock().wallMillis());
+            report = report.ended(setup.node().clock().wallMillis());
         } else {
             slice(current);
         }
@@ -93,7 +93,7 @@ final class Scrubbing {
             next();
             return;
         }
-        long wait = budget.waitNanos(setup.clock().nanos());
+        long wait = budget.waitNanos(setup.node().clock().nanos());
         if (!partition.side().corrupt().hasRoomFor(SLICE_KEYS)) {
             // Wait for space: each corrupt key must be tracked until its record is restored.
             wait = Math.max(wait, AGAIN_NANOS);
@@ -119,7 +119,7 @@ final class Scrubbing {
         for (Row row : slice.whole()) {
             bytes += row.at().length();
         }
-        budget.moved(Math.toIntExact(bytes), setup.clock().nanos());
+        budget.moved(Math.toIntExact(bytes), setup.node().clock().nanos());
         int records = slice.whole().size() + slice.corrupt().size();
         report = report.read(records, bytes, slice.corrupt().size());
         events.scrubbed(records, bytes, slice.corrupt().size());

@@ -7,6 +7,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.peer.AnswerListener;
+import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.peer.RequestTable;
@@ -230,16 +231,13 @@ final class SimulatedCluster {
                             new QuietReplicaEvents(),
                             true,
                             _ -> true));
+            NodeContext context = new NodeContext(storeId(number), clock, () -> current, List.of(loop), peers);
             Coordination made = new Coordination(
                     new Coordination.Setup(
                             "node-" + number,
-                            storeId(number),
-                            clock,
-                            () -> current,
+                            context,
                             policies,
                             replicas,
-                            List.of(loop),
-                            peers,
                             nodeHlc,
                             OperationSettings.DEFAULT,
                             custom,
@@ -248,8 +246,7 @@ final class SimulatedCluster {
                     new CountingEvents("node-" + number),
                     rule);
             coordination = made;
-            requests = new RequestTable(
-                    new RequestTable.Setup(() -> current, PARTITIONS, List.of(loop), clock, peers, () -> {}));
+            requests = new RequestTable(new RequestTable.Setup(context, PARTITIONS, () -> {}));
             made.serve(requests);
             hlc = nodeHlc;
             made.open();

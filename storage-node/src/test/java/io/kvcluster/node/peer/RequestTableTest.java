@@ -35,11 +35,9 @@ class RequestTableTest {
     @BeforeEach
     void fill() {
         table = new RequestTable(new RequestTable.Setup(
-                () -> ring,
+                new NodeContext(
+                        "a", new SimClock(world), () -> ring, List.copyOf(loops), cluster.startNode("a", "a", 1).room),
                 PARTITIONS,
-                List.copyOf(loops),
-                new SimClock(world),
-                cluster.startNode("a", "a", 1).room,
                 () -> overloaded++));
         table.onPartition(BodyCase.READ_REQUEST, this::serve);
         table.onNode(BodyCase.KEYS_QUESTION, this::serve);
