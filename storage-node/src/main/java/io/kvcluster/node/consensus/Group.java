@@ -6,11 +6,8 @@ import io.kvcluster.node.coordinator.GroupLeaders.Unserved;
 import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.node.replica.GroupSide;
 import io.kvcluster.node.storage.log.LogSpace;
-import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.KeyRecord;
-import io.kvcluster.proto.raft.GroupState;
 import io.kvcluster.raft.Effect;
-import io.kvcluster.raft.Entry;
 import io.kvcluster.raft.Event;
 import io.kvcluster.raft.Members;
 import io.kvcluster.raft.Message;
@@ -31,52 +28,36 @@ import org.jspecify.annotations.Nullable;
  * One replica of a partition's Raft group. It passes events to the Raft core one at a time and executes all effects of
  * a step before the next. Confined to the partition's loop.
  */
-final class Group implements ReadQuestion.Reader {
+final class Group implements ReadQuestion.Reader, EntryApplier.Host {
     /** How long a key listing waits for pending entries to be stored. */
     private static final long SHOWN_NANOS = 1_000_000_000;
 
     private static final long LOOK_AGAIN_NANOS = 2_000_000;
     private static final int DROPPED_TOGETHER = 8;
-    /** Evicted entries are read back for applying in batches of about this size. */
-    private static final int LOAD_BYTES = 256 << 10;
+
     /** A group without a leader, or without commits, is reported after this time. A failover takes less. */
     private static final long UNHEALTHY_TICKS = 3_000 / GroupSettings.TICK_MILLIS;
-
-    private static final byte[] SAME = {};
 
     private final GroupTies ties;
     private final int partition;
     private final GroupSide copy;
     private final Raft core;
     private final HeldEntries entries;
-    private final CopyWriter writer;
+    private final GroupLogWriter logWriter;
+    private final EntryApplier applier;
     private final GroupMail mail;
     private final EvictedEntries evicted;
-    private final ReleaseMarker releases;
+
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean busy;
     private boolean closed;
     private final Successors successors;
 
-    /** The hard state as last written. */
-    private GroupState state;
-
-    private Effect.@Nullable Persist promised;
     private @Nullable String leader;
     private Members members;
-    /** Committed and durable here. Ahead of {@link #applied} while evicted entries are read back. */
-    private long committed;
-
-    private boolean loading;
-    /** The last index that is visible to reads. Entries after {@link #stored} and up to here are never evicted. */
-    private long applied;
-    /** The last index whose record is durable in the replica. */
-    private long stored;
 
     /** The last index that was offered to the core for compaction. */
     private long offered;
-    /** Bytes compacted since the state was last written. The log on disk retains them until the next state write. */
-    private long droppedBytes;
 
     private final Proposals proposals;
     private Effect.Refused.@Nullable Why refused;
@@ -98,8 +79,6 @@ final class Group implements ReadQuestion.Reader {
     private int stalledTicks;
     private long appliedAtLastTick;
 
-    private final LatestRing latestRing;
-
     Group(GroupTies ties, int partition, GroupSide copy, Members members, KeptGroup kept) {
         this.ties = ties;
         this.proposals = new Proposals(ties.loop());
@@ -108,14 +87,10 @@ final class Group implements ReadQuestion.Reader {
         this.copy = copy;
         this.life = copy.life();
         this.openedDamaged = copy.damaged();
-        this.latestRing = new LatestRing(kept.stored().start().term().ring());
-        this.members = members;
-        this.state = kept.state();
 
-        this.applied = kept.stored().start().index();
-        this.stored = applied;
-        this.committed = applied;
-        this.entries = new HeldEntries(applied + 1, ties.memory());
+        this.members = members;
+        this.logWriter = new GroupLogWriter(ties.log(), partition, kept.state());
+        this.entries = new HeldEntries(kept.stored().start().index() + 1, ties.memory());
         for (HeldEntry entry : kept.entries()) {
             entries.add(entry);
             if (entry.isRelease && entry.index <= kept.released()) {
@@ -125,17 +100,16 @@ final class Group implements ReadQuestion.Reader {
         this.records = new WantedRecords(ties, partition);
         this.evicted = new EvictedEntries(ties.loader(), partition, entries, this::run);
         this.mail = new GroupMail(ties, partition, entries, evicted);
-        this.releases = new ReleaseMarker(entries, kept.released(), this::writeReleased, this::ended);
-        this.writer = new CopyWriter(ties.loop(), entries, copy, this::run, this::stored);
-        writer.restart(applied);
-        copy.follow(entries.ahead(() -> applied));
+        this.applier = new EntryApplier(this, ties.loop(), copy, kept, entries, evicted, proposals, reads);
+        copy.follow(entries.ahead(applier::appliedIndex));
         this.core = new Raft(ties.storeId(), ties.settings().raft(), ties.random(), members, kept.stored());
     }
 
     // --- task serialization
 
     /** Runs the task now, or after the current task if called from one. */
-    void run(Runnable task) {
+    @Override
+    public void run(Runnable task) {
         if (busy) {
             tasks.add(task);
             return;
@@ -170,12 +144,9 @@ final class Group implements ReadQuestion.Reader {
         switch (effect) {
             case Effect.Persist persist -> persist(persist, first, arriving);
             case Effect.Send(String to, Message message) -> mail.send(to, message);
-            case Effect.Commit(long upTo) -> {
-                committed = Math.max(committed, upTo);
-                apply();
-            }
+            case Effect.Commit(long upTo) -> applier.commit(upTo);
             case Effect.Readable(long index, List<Long> readable) ->
-                readable.forEach(token -> reads.readable(token, index, applied));
+                readable.forEach(token -> reads.readable(token, index, applier.appliedIndex()));
             case Effect.Lost(List<Long> lost) -> lost.forEach(reads::lost);
             case Effect.Refused(Effect.Refused.Why why) -> refused = why;
             case Effect.Copy(String from, Place upTo) -> records.ask(from, upTo);
@@ -193,6 +164,7 @@ final class Group implements ReadQuestion.Reader {
         run(() -> step(new Event.Tick()));
         acceptsValues = false;
         leaderlessTicks = leader == null ? leaderlessTicks + 1 : 0;
+        long applied = applier.appliedIndex();
         stalledTicks = leads() && applied == appliedAtLastTick && (applied < entries.last() || !canCommit())
                 ? stalledTicks + 1
                 : 0;
@@ -211,7 +183,7 @@ final class Group implements ReadQuestion.Reader {
             if (entries.bytes() > ties.settings().fewBytes()) {
                 drop(ties.settings().lacking(entries.bytes()));
             }
-            if (droppedBytes > ties.settings().fewBytes()) {
+            if (logWriter.compactedBytes() > ties.settings().fewBytes()) {
                 writeState(() -> {});
             }
         });
@@ -224,7 +196,7 @@ final class Group implements ReadQuestion.Reader {
 
     /** Writes the records of committed entries without waiting for the next batch. */
     void storeNow() {
-        writer.hurry();
+        applier.flush();
     }
 
     /**
@@ -238,6 +210,7 @@ final class Group implements ReadQuestion.Reader {
         run(() -> {
             proposals.dropAbandoned();
             drop(lacking);
+            long applied = applier.appliedIndex();
             long durable = core.durable();
             entries.evict(entry -> entry.stored
                     || (entry.index > applied && entry.index <= durable && !proposals.isWaiting(entry.index)));
@@ -333,11 +306,7 @@ final class Group implements ReadQuestion.Reader {
                         && persist.cutFrom() <= persist.start().index())) {
             entries.restart(persist.start().index());
             proposals.forget(persist.start().index());
-            applied = persist.start().index();
-            committed = applied;
-            stored = applied;
-            writer.restart(applied);
-            latestRing.committed(applied, persist.start().term().ring());
+            applier.restart(persist.start());
         } else if (persist.cutFrom() > 0) {
             entries.cut(persist.cutFrom());
         }
@@ -350,107 +319,37 @@ final class Group implements ReadQuestion.Reader {
             entries.add(entry);
             bytes.add(entry.bytes().asReadOnlyByteBuffer());
         }
-        byte[] changed = SAME;
-        Effect.Persist before = promised;
-        if (before == null || !persist.promisesTheSame(before)) {
-            GroupState now = KeptGroup.state(persist, state.getReleased());
-            changed = now.equals(state) ? SAME : now.toByteArray();
-            state = now;
-            droppedBytes = 0;
-        }
-        promised = persist;
-        ties.log()
-                .write(
-                        partition,
-                        new RaftLog.Write(changed, persist.start().index(), persist.first() - 1, bytes),
-                        () -> run(() -> step(new Event.Persisted(persist.number()))));
+        logWriter.append(persist, bytes, () -> run(() -> step(new Event.Persisted(persist.number()))));
     }
 
-    /** Writes the state outside a step of the core, with the present start of the log. */
     private void writeState(Runnable durable) {
-        state = state.toBuilder().setStart(GroupCodec.encode(core.start())).build();
-        droppedBytes = 0;
-        RaftLog.Write write =
-                new RaftLog.Write(state.toByteArray(), core.start().index(), entries.last(), List.of());
-        ties.log().write(partition, write, () -> run(durable));
+        logWriter.writeState(core.start(), entries.last(), () -> run(durable));
     }
 
-    private void writeReleased(long released, Runnable durable) {
-        state = state.toBuilder()
-                .setReleased(Math.max(state.getReleased(), released))
-                .build();
+    @Override
+    public void writeReleased(long index, Runnable durable) {
+        logWriter.raiseReleased(index);
         writeState(durable);
     }
 
-    // --- applying committed entries
+    // --- compaction
 
-    /** Applies committed entries up to the first one that has to be read back from the log. */
-    private void apply() {
-        long before = applied;
-        while (applied < committed && !needsLoading(entries.get(applied + 1))) {
-            applied++;
-        }
-        for (long index = before + 1; index <= applied; index++) {
-            HeldEntry entry = entries.get(index);
-            latestRing.committed(index, entry.entry.term().ring());
-            proposals.decided(index, entry);
-        }
-        if (applied < committed && !loading) {
-            load(applied + 1);
-        }
-        writer.committed(applied);
-        reads.applied(applied);
-    }
-
-    private static boolean needsLoading(HeldEntry entry) {
-        return entry.isEvicted() && !entry.stored;
-    }
-
-    private void load(long first) {
-        List<Entry> batch = new ArrayList<>();
-        for (long bytes = 0;
-                bytes < LOAD_BYTES && first + batch.size() <= committed;
-                bytes += batch.getLast().bytes()) {
-            batch.add(entries.get(first + batch.size()).entry);
-        }
-        loading = true;
-        evicted.read(first, batch, loaded -> {
-            loading = evicted.isUnreadable();
-            for (int i = 0; i < loaded.size(); i++) {
-                entries.restore(first + i, loaded.get(i));
-            }
-            apply();
-        });
-    }
-
-    private void stored(HeldEntry entry) {
-        if (entry.isRelease) {
-            releases.stored(entry, applied);
-        } else {
-            ended(entry);
-        }
-    }
-
-    private void ended(HeldEntry entry) {
-        entries.stored(entry);
-        while (stored < applied && entries.get(stored + 1).stored) {
-            stored++;
-        }
+    @Override
+    public void entryStored() {
         int few = ties.settings().fewBytes();
-        boolean worthAStep = stored >= offered + DROPPED_TOGETHER || entries.bytes() > 4L * few;
+        boolean worthAStep = applier.storedIndex() >= offered + DROPPED_TOGETHER || entries.bytes() > 4L * few;
         if (entries.bytes() > few && worthAStep) {
             drop(ties.settings().lacking(entries.bytes()));
         }
-        releases.advance(applied);
     }
 
     /** Compacts stored entries, leaving at most the given members behind. */
     private void drop(Event.Lacking lacking) {
         long before = entries.bytes();
-        offered = stored;
-        step(new Event.Dropped(stored, lacking));
+        offered = applier.storedIndex();
+        step(new Event.Dropped(offered, lacking));
         entries.drop(core.start().index());
-        droppedBytes += before - entries.bytes();
+        logWriter.addCompactedBytes(before - entries.bytes());
     }
 
     /** A repair session copied all records that the peer held when it had stored the entries up to this index. */
@@ -477,8 +376,8 @@ final class Group implements ReadQuestion.Reader {
 
     /** The last index whose record is durable in the replica. Also starts writing the pending records. */
     long storedUpTo() {
-        writer.hurry();
-        return stored;
+        applier.flush();
+        return applier.storedIndex();
     }
 
     GroupSide copy() {
@@ -492,7 +391,7 @@ final class Group implements ReadQuestion.Reader {
 
     /** Like {@link #newest}, but only among committed entries. */
     @Nullable HeldEntry newestCommitted(Key key) {
-        return entries.newest(key, applied);
+        return entries.newest(key, applier.appliedIndex());
     }
 
     /** Proposes the record. Returns null, or the reason for a refusal. Call only from a task of {@link #run}. */
@@ -521,7 +420,7 @@ final class Group implements ReadQuestion.Reader {
 
     @Override
     public void mayRead(ReadPoint read, long index) {
-        run(() -> reads.await(index, applied, read::reached));
+        run(() -> reads.await(index, applier.appliedIndex(), read::reached));
     }
 
     @Override
@@ -537,7 +436,7 @@ final class Group implements ReadQuestion.Reader {
      * of {@link #run}.
      */
     void whenCommitted(long index, BooleanSupplier abandoned, Runnable then) {
-        reads.await(index, applied, abandoned, then);
+        reads.await(index, applier.appliedIndex(), abandoned, then);
     }
 
     /** Reports true when all entries now in the log are stored or truncated, or false after a timeout. */
@@ -547,12 +446,12 @@ final class Group implements ReadQuestion.Reader {
 
     /** As {@link #whenStored(Consumer)}, but does not wait for entries that are not committed yet. */
     void whenAppliedAreStored(Consumer<Boolean> then) {
-        whenStored(applied, ties.clock().nanos() + SHOWN_NANOS, then);
+        whenStored(applier.appliedIndex(), ties.clock().nanos() + SHOWN_NANOS, then);
     }
 
     private void whenStored(long upTo, long until, Consumer<Boolean> then) {
-        writer.hurry();
-        if (stored >= Math.min(upTo, core.last().index())) {
+        applier.flush();
+        if (applier.storedIndex() >= Math.min(upTo, core.last().index())) {
             then.accept(true);
         } else if (closed || ties.clock().nanos() >= until) {
             then.accept(false);
@@ -666,8 +565,8 @@ final class Group implements ReadQuestion.Reader {
      * entries.
      */
     boolean lacksEntriesBefore(long changedEpoch) {
-        writer.hurry();
-        return !isWhole() || (core.last().index() > 0 && !latestRing.isStoredUnder(changedEpoch, stored));
+        applier.flush();
+        return !isWhole() || (core.last().index() > 0 && !applier.hasStoredEntryOf(changedEpoch));
     }
 
     /**
@@ -681,6 +580,6 @@ final class Group implements ReadQuestion.Reader {
         copy.follow(GroupSide.Ahead.NOTHING);
         proposals.forget(Long.MAX_VALUE);
         evicted.close();
-        entries.restart(applied);
+        entries.restart(applier.appliedIndex());
     }
 }

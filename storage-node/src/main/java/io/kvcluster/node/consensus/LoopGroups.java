@@ -8,8 +8,6 @@ import io.kvcluster.node.coordinator.GroupLeaders.Write;
 import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.node.replica.GroupSide;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.raft.RaftLog;
-import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.proto.ring.Member;
@@ -19,33 +17,27 @@ import io.kvcluster.raft.Members;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Raft groups of one core loop. A group that never had an entry is dormant: it starts with the first operation that
  * needs it or the first message from another replica. Confined to its loop.
  */
-final class LoopGroups {
-    private static final Logger LOG = LoggerFactory.getLogger(LoopGroups.class);
+final class LoopGroups implements GroupRecovery.Host {
+
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(GroupSettings.TICK_MILLIS);
     private static final int TICKS_BETWEEN_LOOKS = 20;
-    private static final int TICKS_FOR_A_SUCCESSOR = 5;
+
     private static final int TICKS_BETWEEN_REPORTS = 5;
     private static final long SHRINK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final int number;
     private final Groups.Setup setup;
@@ -55,16 +47,12 @@ final class LoopGroups {
 
     private final LeftFences fences;
     private final ReturnedLinks links;
-    private final LogSalvage salvage;
+    private final GroupRecovery recovery;
+    private final ShutdownTransfer shutdown;
 
     private @Nullable Ring followed;
     private volatile List<MovingGroup> moving = List.of();
     private volatile Set<Integer> incomplete = Set.of();
-    /** Partitions whose Raft state has not been read from disk yet. */
-    private final Set<Integer> unknown = new HashSet<>();
-
-    /** Partitions that were damaged when the node started: they may have lost every trace of their groups. */
-    private final Set<Integer> damagedAtStart = new TreeSet<>();
 
     private volatile Groups.Health health = Groups.Health.GOOD;
     private volatile long memoryUsed;
@@ -72,10 +60,6 @@ final class LoopGroups {
     private long shrunkNanos;
     private int ticks;
     private boolean stopped;
-    private @Nullable Runnable whenHandedOver;
-    private long handOverUntil;
-    /** Whether a client operation was routed to this node since the last tick. */
-    private boolean asked;
 
     private record Hosted(Group group, LeaderOperations operations, Releases releases) {}
 
@@ -87,7 +71,9 @@ final class LoopGroups {
         this.ties = ties;
         this.fences = new LeftFences(setup.callbacks().fenced());
         this.links = new ReturnedLinks(ties.peers());
-        this.salvage = new LogSalvage(ties);
+        this.recovery = new GroupRecovery(this, setup, ties);
+        this.shutdown = new ShutdownTransfer(
+                ties.clock(), () -> groups.values().stream().map(Hosted::group));
     }
 
     Loop loop() {
@@ -101,25 +87,9 @@ final class LoopGroups {
         tick();
     }
 
-    /** @param done runs when all transferable leaderships are transferred and all proposals are decided */
+    /** See {@link ShutdownTransfer#start}. */
     void handOver(Runnable done) {
-        whenHandedOver = done;
-        handOverUntil = ties.clock().nanos() + HAND_OVER_NANOS;
-        groups.values().forEach(hosted -> hosted.group().transfer());
-    }
-
-    private void lookWhetherHandedOver(Runnable done) {
-        boolean busy = asked
-                || groups.values().stream().anyMatch(hosted -> hosted.group().isBusy());
-        asked = false;
-        if (busy && ties.clock().nanos() < handOverUntil) {
-            if (ticks % TICKS_FOR_A_SUCCESSOR == 0) {
-                groups.values().forEach(hosted -> hosted.group().transfer());
-            }
-        } else {
-            whenHandedOver = null;
-            done.run();
-        }
+        shutdown.start(done);
     }
 
     void stop() {
@@ -141,15 +111,14 @@ final class LoopGroups {
         }
         followFullDisks();
         relieveMemory();
-        Runnable done = whenHandedOver;
-        if (done != null) {
-            lookWhetherHandedOver(done);
-        }
+        shutdown.tick(ticks);
         if (++ticks % TICKS_BETWEEN_LOOKS == 0) {
             lookForFences();
             openLed();
             release();
-            openDamaged();
+            if (capable.hasBegun()) {
+                recovery.openDamaged();
+            }
             groups.values().forEach(hosted -> hosted.group().maintain());
         }
         if (ticks % TICKS_BETWEEN_REPORTS == 0) {
@@ -210,13 +179,6 @@ final class LoopGroups {
         ties.loader().resume();
     }
 
-    /** Once this node is known to use Raft, a damaged partition counts as one whose group lost data, also if no trace of the group is left. */
-    private void openDamaged() {
-        if (capable.hasBegun()) {
-            List.copyOf(damagedAtStart).forEach(this::open);
-        }
-    }
-
     /** Keys are not released while the partition moves, because a joining replica may not have the deletion yet. */
     private void release() {
         Ring ring = followed;
@@ -267,7 +229,7 @@ final class LoopGroups {
         for (Map.Entry<Integer, Hosted> each : List.copyOf(groups.entrySet())) {
             if (each.getValue().group().lostData()) {
                 close(each.getKey(), each.getValue());
-                open(each.getKey());
+                recovery.open(each.getKey());
             }
         }
         moving = moving(ring);
@@ -310,7 +272,7 @@ final class LoopGroups {
 
     boolean lacksEntriesBefore(int partition, long changedEpoch) {
         Hosted hosted = groups.get(partition);
-        return hosted == null ? unknown.contains(partition) : hosted.group().lacksEntriesBefore(changedEpoch);
+        return hosted == null ? recovery.isUnread(partition) : hosted.group().lacksEntriesBefore(changedEpoch);
     }
 
     /** As of the last tick. Thread-safe. */
@@ -341,7 +303,8 @@ final class LoopGroups {
     /**
      * False while a joining store still has an outdated replica, which is dropped before the partition is copied again.
      */
-    private boolean takesPart(Ring ring, int partition) {
+    @Override
+    public boolean takesPart(Ring ring, int partition) {
         GroupSide copy = setup.replicas().get(partition).group();
         boolean outdated = ring.joins(partition, ties.storeId()) && copy.copyBegun() != ring.copyEpoch(partition);
         return ring.isHolder(partition, ties.storeId()) && !outdated;
@@ -352,27 +315,11 @@ final class LoopGroups {
         for (int partition = number;
                 partition < setup.replicas().size();
                 partition += setup.node().loops().size()) {
-            int each = partition;
-            unknown.add(each);
-            open(each, kept -> kept.state() != null || !kept.whole());
+            recovery.openIfPersisted(partition);
         }
     }
 
     // --- opening a group
-
-    /** A group that is being read from the disk. */
-    private static final class Opening {
-        /** Messages and operations that arrived during the read. */
-        final List<Runnable> waiting = new ArrayList<>();
-
-        Predicate<RaftLog.Kept<HeldEntry>> wanted;
-
-        Opening(Predicate<RaftLog.Kept<HeldEntry>> wanted) {
-            this.wanted = wanted;
-        }
-    }
-
-    private final Map<Integer, Opening> opening = new TreeMap<>();
 
     /**
      * Starts the group if necessary. The caller has evidence that every member supports Raft: a message from another replica, single-leader mode,
@@ -382,94 +329,23 @@ final class LoopGroups {
         if (groups.containsKey(partition)) {
             then.run();
         } else {
-            open(partition);
-            Opening begun = opening.get(partition);
-            if (begun == null) {
-                then.run();
-            } else {
-                begun.waiting.add(then);
-            }
+            recovery.openThen(partition, then);
         }
     }
 
-    private void open(int partition) {
-        open(partition, _ -> true);
+    @Override
+    public boolean isRunning(int partition) {
+        return groups.containsKey(partition);
     }
 
-    /** @param wanted decides from the persisted state whether to start the group */
-    private void open(int partition, Predicate<RaftLog.Kept<HeldEntry>> wanted) {
-        if (groups.containsKey(partition)) {
-            return;
-        }
-        Opening other = opening.get(partition);
-        if (other != null) {
-            other.wanted = other.wanted.or(wanted);
-            return;
-        }
-        Opening begun = new Opening(wanted);
-        opening.put(partition, begun);
-        ties.log().kept(partition, HeldEntry::summarize, kept -> {
-            Ring ring = setup.node().rings().get();
-            GroupSide copy = setup.replicas().get(partition).group();
-            if (ring == null || !takesPart(ring, partition) || copy.judge(ring.epoch()) != null) {
-                damagedAtStart.remove(partition);
-                end(partition);
-            } else if (begun.wanted.test(kept)) {
-                opened(partition, kept, copy, ring);
-            } else {
-                // A copy in progress is marked as damaged too, but has lost nothing.
-                if (unknown.contains(partition) && copy.damaged() && !ring.copies(partition, ties.storeId())) {
-                    damagedAtStart.add(partition);
-                }
-                end(partition);
-            }
-        });
+    @Override
+    public void refreshMembership(int partition) {
+        follow(ring(), partition);
     }
 
-    private void opened(int partition, RaftLog.Kept<HeldEntry> found, GroupSide copy, Ring ring) {
-        Members members = GroupMembers.of(ring, partition);
-        boolean unknownLoss = damagedAtStart.remove(partition) || copy.damaged() || found.stateLost();
-        if (isNew(partition, found, copy)) {
-            ties.log().forget(partition);
-            host(partition, copy, members, KeptGroup.NOTHING);
-            return;
-        }
-        KeptGroup kept = KeptGroup.NOTHING;
-        try {
-            kept = KeptGroup.of(found);
-        } catch (UnreadableException bad) {
-            LOG.error("Partition {}: the Raft state is unreadable: {}", partition, bad.getMessage());
-            unknownLoss = true;
-        }
-        if (!unknownLoss && found.whole()) {
-            host(partition, copy, members, kept);
-            return;
-        }
-        LOG.warn("Partition {}: this replica lost Raft data and is incomplete until a leader restores it", partition);
-        KeptGroup rest = unknownLoss || found.state() == null
-                ? kept.withUnknownLoss(members.epoch(), ring.epoch(), Hlc.millis(copy.now()))
-                : kept.withDamagedEntries(found, ring.epoch());
-        Runnable replaceLog = () -> ties.log().write(partition, rest.toWrite(), () -> {
-            host(partition, copy, members, rest);
-            follow(ring(), partition); // a ring may have arrived during the write
-        });
-        if (members.sets().stream().allMatch(set -> set.voters().equals(List.of(ties.storeId())))) {
-            salvage.apply(partition, copy, found.first(), found.last(), replaceLog);
-        } else {
-            replaceLog.run();
-        }
-    }
-
-    /**
-     * A joining store has made no Raft promises yet. Any persisted state belongs to an earlier membership or to a
-     * replica that has since been dropped.
-     */
-    private boolean isNew(int partition, RaftLog.Kept<HeldEntry> found, GroupSide copy) {
-        Ring ring = ring();
-        return ring.copies(partition, ties.storeId()) || KeptGroup.ring(found) < copy.copyBegun();
-    }
-
-    private void host(int partition, GroupSide copy, Members members, KeptGroup kept) {
+    @Override
+    public void start(int partition, Members members, KeptGroup kept) {
+        GroupSide copy = setup.replicas().get(partition).group();
         capable.begin();
         ties.events().began(partition);
         Group group = new Group(ties, partition, copy, members, kept);
@@ -478,21 +354,12 @@ final class LoopGroups {
         }
         LeaderOperations operations = new LeaderOperations(ties, group, partition, this::ring, setup.policies());
         groups.put(partition, new Hosted(group, operations, new Releases(copy, operations::release)));
-        end(partition);
     }
 
     /** A store that a forced recovery excluded has no current ring. Its operations in flight end under the last one. */
     private Ring ring() {
         Ring ring = setup.node().rings().get();
         return ring != null ? ring : Objects.requireNonNull(followed, "a Raft group is running without a ring");
-    }
-
-    private void end(int partition) {
-        unknown.remove(partition);
-        Opening ended = opening.remove(partition);
-        if (ended != null) {
-            ended.waiting.forEach(Runnable::run);
-        }
     }
 
     // --- messages and operations
@@ -525,7 +392,7 @@ final class LoopGroups {
         }
         Hosted hosted = groups.get(partition);
         return hosted == null
-                ? followed != null && !opening.containsKey(partition)
+                ? followed != null && !recovery.isOpening(partition)
                 : !hosted.group().lostData();
     }
 
@@ -545,7 +412,7 @@ final class LoopGroups {
         followRing();
         Hosted hosted = groups.get(partition);
         if (hosted == null) {
-            then.accept(!opening.containsKey(partition));
+            then.accept(!recovery.isOpening(partition));
         } else if (!hosted.group().isWhole()) {
             then.accept(false);
         } else {
@@ -582,7 +449,7 @@ final class LoopGroups {
     }
 
     private void led(int partition, Answer answer, Consumer<Hosted> then) {
-        asked = true;
+        shutdown.requestArrived();
         relieveMemory();
         with(partition, () -> {
             Hosted hosted = groups.get(partition);

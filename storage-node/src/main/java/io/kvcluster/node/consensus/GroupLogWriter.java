@@ -1,0 +1,74 @@
+package io.kvcluster.node.consensus;
+
+import io.kvcluster.node.storage.raft.RaftLog;
+import io.kvcluster.proto.raft.GroupState;
+import io.kvcluster.raft.Effect;
+import io.kvcluster.raft.Place;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one replica's hard state and entries to the node's log. Confined to the partition's loop. */
+final class GroupLogWriter {
+    private static final byte[] STATE_UNCHANGED = {};
+
+    private final RaftLog log;
+    private final int partition;
+
+    /** The hard state as last written. */
+    private GroupState state;
+
+    private Effect.@Nullable Persist lastPersist;
+
+    /** Bytes compacted since the state was last written. The log on disk retains them until the next state write. */
+    private long compactedBytes;
+
+    GroupLogWriter(RaftLog log, int partition, GroupState state) {
+        this.log = log;
+        this.partition = partition;
+        this.state = state;
+    }
+
+    /**
+     * Appends the entries of a Raft step, and the hard state if it changed.
+     *
+     * @param durable runs on the partition's loop after the write is on disk
+     */
+    void append(Effect.Persist persist, List<ByteBuffer> entries, Runnable durable) {
+        byte[] changedState = STATE_UNCHANGED;
+        Effect.Persist previous = lastPersist;
+        if (previous == null || !persist.promisesTheSame(previous)) {
+            GroupState next = KeptGroup.state(persist, state.getReleased());
+            changedState = next.equals(state) ? STATE_UNCHANGED : next.toByteArray();
+            state = next;
+            compactedBytes = 0;
+        }
+        lastPersist = persist;
+        log.write(
+                partition,
+                new RaftLog.Write(changedState, persist.start().index(), persist.first() - 1, entries),
+                durable);
+    }
+
+    /** Writes the state outside a Raft step, so that the log can discard the entries up to {@code start}. */
+    void writeState(Place start, long lastIndex, Runnable durable) {
+        state = state.toBuilder().setStart(GroupCodec.encode(start)).build();
+        compactedBytes = 0;
+        log.write(partition, new RaftLog.Write(state.toByteArray(), start.index(), lastIndex, List.of()), durable);
+    }
+
+    /** Raises {@link KeptGroup#released()} for the next state write. */
+    void raiseReleased(long index) {
+        state = state.toBuilder()
+                .setReleased(Math.max(state.getReleased(), index))
+                .build();
+    }
+
+    void addCompactedBytes(long bytes) {
+        compactedBytes += bytes;
+    }
+
+    long compactedBytes() {
+        return compactedBytes;
+    }
+}

@@ -1,0 +1,56 @@
+package io.kvcluster.node.consensus;
+
+import io.kvcluster.node.seams.Clock;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Transfers the leaderships of one core loop during a graceful shutdown. Confined to that loop. */
+final class ShutdownTransfer {
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A transfer that has not completed is retried with the next successor at this interval. */
+    private static final int RETRY_TICKS = 5;
+
+    private final Clock clock;
+    private final Supplier<Stream<Group>> groups;
+
+    /** Null unless a shutdown is in progress. */
+    private @Nullable Runnable done;
+
+    private long deadlineNanos;
+    private boolean requestSinceLastTick;
+
+    ShutdownTransfer(Clock clock, Supplier<Stream<Group>> groups) {
+        this.clock = clock;
+        this.groups = groups;
+    }
+
+    /** @param whenDone runs when all transferable leaderships are transferred and all proposals are decided */
+    void start(Runnable whenDone) {
+        done = whenDone;
+        deadlineNanos = clock.nanos() + TIMEOUT_NANOS;
+        groups.get().forEach(Group::transfer);
+    }
+
+    /** A client operation was routed to this node, so some coordinator still considers it the leader. */
+    void requestArrived() {
+        requestSinceLastTick = true;
+    }
+
+    void tick(int ticks) {
+        Runnable waiting = done;
+        if (waiting == null) {
+            return;
+        }
+        boolean busy = requestSinceLastTick || groups.get().anyMatch(Group::isBusy);
+        requestSinceLastTick = false;
+        if (!busy || clock.nanos() >= deadlineNanos) {
+            done = null;
+            waiting.run();
+        } else if (ticks % RETRY_TICKS == 0) {
+            groups.get().forEach(Group::transfer);
+        }
+    }
+}
