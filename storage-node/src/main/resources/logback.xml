@@ -9,7 +9,7 @@
     </encoder>
   </appender>
   <logger name="io.kvcluster" level="${KV_LOG_LEVEL:-INFO}"/>
-  <!-- Warns with a stack trace of each message that a client made too large. -->
+  <!-- At WARN, this logger prints a stack trace for every oversized client message. -->
   <logger name="io.grpc.netty.shaded.io.grpc.netty.NettyServerStream" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stdout"/>

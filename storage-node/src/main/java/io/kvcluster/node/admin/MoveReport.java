@@ -16,10 +16,13 @@ import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
 
-/** What a store says of itself while partitions move: of its copies, and of what it still holds. Any thread. */
+/** Builds the parts of the node status that cover partition moves, draining and Raft groups. Thread-safe. */
 public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups groupsHere) {
 
-    /** How far this store is with what the operator waits for; equal while nothing of it changes. */
+    /**
+     * The state that the operator waits on during a rebalance. Instances are equal as long as no relevant progress was
+     * made.
+     */
     public record Progress(long epoch, List<CopyStatus> copies, List<GroupStatus> groups, boolean drained) {}
 
     public Progress progress() {
@@ -35,7 +38,7 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
         return repair.report().copies().stream().map(MoveReport::copy).toList();
     }
 
-    /** One for each partition that moves and that this store holds. */
+    /** Returns the Raft status of each moving partition that this store holds. */
     public List<GroupStatus> groups() {
         return groupsHere.moving().stream()
                 .map(group -> GroupStatus.newBuilder()
@@ -46,7 +49,7 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
                 .toList();
     }
 
-    /** The groups that this store leads. */
+    /** Returns the Raft groups that this store leads. */
     public List<LedGroup> led() {
         return groupsHere.led().stream()
                 .map(group -> LedGroup.newBuilder()
@@ -69,7 +72,10 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
                 .build();
     }
 
-    /** Suspect partitions of which this store is a replica. A copy that it only begins is suspect too, and no replica yet. */
+    /**
+     * Counts this store's suspect replicas. The target of a move is also suspect while it copies, but is not counted
+     * because it is not a replica yet.
+     */
     public int suspectReplicas(Ring ring) {
         String storeId = store.identity().storeIdText();
         int suspects = 0;
@@ -80,7 +86,7 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
         return suspects;
     }
 
-    /** The partitions that cannot serve here. */
+    /** Returns the partitions that cannot serve requests on this node. */
     public PartitionHealth health(Ring ring) {
         String storeId = store.identity().storeIdText();
         Groups.Health groups = groupsHere.health();
@@ -95,7 +101,10 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
                 .build();
     }
 
-    /** Empty while the store cannot tell: an index that is being rebuilt shows no keys. The ring is read before what is held. */
+    /**
+     * Returns the drain status, or empty if it is unknown, for example during an index rebuild, when no keys are
+     * visible. The ring is read before the counts.
+     */
     public Optional<DrainStatus> drain() {
         Ring ring = keeper.current();
         StorageReport storage = store.report();

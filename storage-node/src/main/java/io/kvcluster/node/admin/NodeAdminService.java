@@ -28,14 +28,17 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the operator calls on a node. Calls come on the transport's threads and are answered from the room's loop. */
+/**
+ * Implements the admin API for the operator. Calls arrive on transport threads; status watchers are served from one
+ * event loop.
+ */
 public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServiceImplBase {
-    /** Operators (two, with restarts) and people; more are refused. */
+    /** Maximum concurrent status watchers: enough for two operator replicas, their restarts and manual use. */
     static final int WATCHERS = 32;
 
     static final int HINTS = 1_024;
     static final long LOOK_EVERY_NANOS = 100_000_000;
-    /** A report comes with each tenth look, whatever was seen. */
+    /** A report is sent on every tenth poll even if nothing has changed. */
     private static final int LOOKS_A_REPORT = 10;
 
     private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
@@ -53,10 +56,11 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
     private @Nullable Object told;
 
     /**
-     * @param loop owns the watchers
-     * @param status a fresh report; called on {@code loop}, must not block
-     * @param progress what the operator waits for: a report goes out when it is no longer equal to what it was; called as {@code status}
-     * @param repairs carries out what is asked of repair; any thread, must not block
+     * @param loop the only thread that accesses the watchers
+     * @param status builds a status report; called on {@code loop} and must not block
+     * @param progress a snapshot of rebalance progress, whose change triggers an early report; called on {@code loop}
+     *     and must not block
+     * @param repairs handles repair requests; called on any thread and must not block
      */
     public NodeAdminService(
             RingKeeper keeper,
@@ -75,7 +79,8 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
 
     @Override
     public void pushRing(PushRingRequest request, StreamObserver<PushRingResponse> caller) {
-        // A caller that is gone when the ring is durable must not hurt: with a handler, late answers are dropped.
+        // With a cancel handler, gRPC drops the response instead of throwing if the caller cancels before the ring is
+        // durable.
         ((ServerCallStreamObserver<PushRingResponse>) caller).setOnCancelHandler(() -> {});
         Map<String, String> hints = new HashMap<>();
         String wrong = collect(request, hints);
@@ -87,10 +92,13 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
         keeper.offer(request.getRing(), "the operator", decision -> answer(caller, response(decision)));
     }
 
-    /** Returns the sentence that refuses the request; empty when all hints are well formed. */
+    /**
+     * Validates the request and collects its address hints. Returns an error message, or an empty string if it is
+     * valid.
+     */
     private static String collect(PushRingRequest request, Map<String, String> hints) {
         if (!request.hasRing()) {
-            return "ring is absent";
+            return "ring is required";
         }
         if (request.getHintsCount() > HINTS) {
             return "hints has " + request.getHintsCount() + " entries, more than " + HINTS;
@@ -159,7 +167,7 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
         }
         if (watchers.size() >= WATCHERS) {
             watcher.onError(Status.RESOURCE_EXHAUSTED
-                    .withDescription("WatchStatus has " + WATCHERS + " watchers already")
+                    .withDescription("WatchStatus has reached its limit of " + WATCHERS + " watchers")
                     .asRuntimeException());
             return;
         }
@@ -173,7 +181,10 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
         }
     }
 
-    /** Each ring that moves partitions waits for reports of the one before: a second for each would be most of the time that a change takes. */
+    /**
+     * Polls for progress and reports changes early. Each step of a rebalance waits for status reports, so a one-second
+     * interval would dominate its duration.
+     */
     private void look() {
         if (watchers.isEmpty()) {
             reporting = false;
@@ -194,7 +205,7 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
         answer(caller, repairs.apply(request));
     }
 
-    /** One report for all; a watcher that does not read misses some, and gets the newest later. */
+    /** Sends one report to all watchers. A slow watcher skips reports and receives a later one. */
     private void send() {
         NodeStatus now = status.get();
         for (ServerCallStreamObserver<NodeStatus> watcher : watchers) {

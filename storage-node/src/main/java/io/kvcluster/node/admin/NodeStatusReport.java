@@ -14,9 +14,9 @@ import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.ring.Ring;
 import java.util.function.Supplier;
 
-/** What this node tells the operator of itself, put together from what its rooms publish. Any thread. */
+/** Builds the node's status for the operator from the snapshots that its components publish. Thread-safe. */
 public final class NodeStatusReport implements Supplier<NodeStatus> {
-    /** The rooms that are looked at. */
+    /** The components that contribute to the status. */
     public record Rooms(
             HealthView health,
             Store store,
@@ -32,7 +32,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
     private final Rooms rooms;
     private final MoveReport moves;
 
-    /** @param startedMillis since 1970: when the process began */
+    /** @param startedMillis process start time in Unix milliseconds */
     public NodeStatusReport(NodeInfo info, Clock clock, long startedMillis, Rooms rooms) {
         this.info = info;
         this.clock = clock;

@@ -20,14 +20,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** What people and the operator ask of repair, checked and answered. Any thread. */
+/** Validates and serves repair requests from clients and the operator. Thread-safe. */
 public final class RepairService implements RepairAccess {
     private final String node;
     private final Store store;
     private final Repair repair;
     private final RepairMetrics metrics;
 
-    /** @param node its name */
+    /** @param node the node's name */
     public RepairService(String node, Store store, Repair repair, RepairMetrics metrics) {
         this.node = node;
         this.store = store;
@@ -44,13 +44,13 @@ public final class RepairService implements RepairAccess {
         Set<Integer> chosen = new TreeSet<>();
         for (int partition : request.getPartitionsList()) {
             if (partition < 0 || partition >= partitions) {
-                return refused("partitions names " + Integer.toUnsignedString(partition) + ": 0.." + (partitions - 1)
-                        + " is allowed");
+                return refused("partitions contains " + Integer.toUnsignedString(partition)
+                        + ", but each entry must be 0.." + (partitions - 1));
             }
             chosen.add(partition);
         }
         if (request.getCancel() && request.getFull()) {
-            return refused("cancel and full are both true: one of them is allowed");
+            return refused("cancel and full are both true; set only one of them");
         }
         if (request.getCancel()) {
             repair.cancel();
@@ -103,7 +103,7 @@ public final class RepairService implements RepairAccess {
         return partition.build();
     }
 
-    /** How repair stands, and what it did since the process started. */
+    /** Returns the current repair state and the totals since process start. */
     public RepairStatus status() {
         RepairReport report = repair.report();
         HintLog.Report hints = store.hints().report();
@@ -149,7 +149,7 @@ public final class RepairService implements RepairAccess {
                 .build();
     }
 
-    /** Since 1970; 0 without hints. */
+    /** Returns the time of the oldest hint in Unix milliseconds, or 0 if there are no hints. */
     private static long oldestHintMillis(HintLog.Report hints) {
         return hints.targets().values().stream()
                 .filter(target -> target.hints() > 0)

@@ -1,7 +1,7 @@
 /**
- * What the operator asks of this node and tells it: rings and address hints in, the ring in use and a report each second
- * out, on the peers' port, which clients never see; and what people and the operator ask of repair. Answers never wait on the
- * transport's threads.
+ * The operator-facing admin API and the repair API. The operator pushes rings and address hints, fetches the current
+ * ring, and watches a status stream that reports at least once per second. The admin API is served on the peer port,
+ * which is not exposed to clients. Handlers must not block transport threads.
  */
 @NullMarked
 package io.kvcluster.node.admin;

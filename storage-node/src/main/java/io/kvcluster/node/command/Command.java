@@ -1,13 +1,13 @@
 package io.kvcluster.node.command;
 
-/** One operation on one key, as a client gave it and after its limits were checked. Byte arrays are not copied and not to be changed. */
+/** A validated client operation on one key. Byte arrays are shared and must not be modified. */
 public sealed interface Command {
     Key key();
 
-    /** The options of the request, whatever its operation is. */
+    /** Returns the request options. */
     RequestContext request();
 
-    /** The same operation, which a follower in single-leader mode forwards instead of refusing. */
+    /** Returns a copy that a follower in single-leader mode forwards to the leader instead of rejecting. */
     default Command forwardingToLeader() {
         return switch (this) {
             case Get get -> get;
@@ -26,8 +26,8 @@ public sealed interface Command {
     record Get(Key key, RequestContext request) implements Command {}
 
     /**
-     * @param contextToken opaque causal context of an earlier answer, empty for none
-     * @param ttlMillis after which it counts as deleted, from the stamp on; 0 for never
+     * @param contextToken opaque causal context from an earlier response; empty for none
+     * @param ttlMillis time to live, measured from the write's HLC timestamp; 0 for no expiry
      * @param expiresAtMillis the exact expiry, which overrides {@code ttlMillis}; 0 for none
      */
     record Put(Key key, byte[] value, byte[] contextToken, long ttlMillis, long expiresAtMillis, RequestContext request)
@@ -41,6 +41,6 @@ public sealed interface Command {
         }
     }
 
-    /** @param contextToken opaque causal context of an earlier answer, empty for none */
+    /** @param contextToken opaque causal context from an earlier response; empty for none */
     record Delete(Key key, byte[] contextToken, RequestContext request) implements Command {}
 }

@@ -2,11 +2,11 @@ package io.kvcluster.node.command;
 
 import java.util.function.Consumer;
 
-/** Takes commands whose limits were checked. */
+/** Executes validated commands. */
 public interface CommandHandler {
     /**
-     * Any thread; returns at once. {@code done} hears exactly one outcome, possibly before this returns and on any of the
-     * node's threads, so it must not block. The outcome comes by the command's deadline plus a little.
+     * Starts a command. Thread-safe and non-blocking. {@code done} is called exactly once, on any thread and possibly
+     * before this method returns, so it must not block. It is called no later than shortly after the deadline.
      */
     void handle(Command command, Consumer<Outcome> done);
 }

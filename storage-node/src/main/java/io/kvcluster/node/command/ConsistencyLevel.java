@@ -1,21 +1,21 @@
 package io.kvcluster.node.command;
 
-/** How many replicas an operation asks and waits for; design table "Levels". */
+/** Determines which replicas an operation contacts and waits for. See docs/concepts/consistency.md. */
 public enum ConsistencyLevel {
-    /** The coordinator alone, which must be a replica. */
+    /** Only the coordinator, which must be a replica. */
     LOCAL,
     /** Any one replica. */
     ONE,
-    /** The ring's read and write quorums, one round; converges. */
+    /** The ring's read and write quorums, in one round trip. Eventually consistent. */
     EVENTUAL,
-    /** A majority, with the version question and the write-back: a linearizable register. */
+    /** A majority, with a version query before writes and a write-back after reads. Linearizable. */
     QUORUM,
-    /** Every replica, with the version question and the write-back. */
+    /** Like QUORUM, but with every replica. */
     ALL,
-    /** The Raft group of the key's partition decides. */
+    /** Ordered by the Raft group of the key's partition. Linearizable. */
     STRONG;
 
-    /** True for the levels that promise a linearizable register. */
+    /** Returns true for the levels that implement a linearizable register with leaderless quorums. */
     public boolean isRegister() {
         return this == QUORUM || this == ALL;
     }

@@ -4,7 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** A key: 1 to {@link Limits#KEY_BYTES} bytes, compared byte by byte, unsigned. Immutable; the array is not copied, so its giver lets go of it. */
+/**
+ * An immutable key of 1 to {@link Limits#KEY_BYTES} bytes, in unsigned lexicographic order. The array is not copied, so
+ * the caller must not modify it afterwards.
+ */
 public final class Key implements Comparable<Key> {
     private final byte[] bytes;
     private final int hash;
@@ -14,7 +17,10 @@ public final class Key implements Comparable<Key> {
         this.hash = Arrays.hashCode(bytes);
     }
 
-    /** @throws IllegalArgumentException outside the limits; callers that face clients check first and answer with a reason */
+    /**
+     * @throws IllegalArgumentException if the length is out of range; client input must be validated first, to return a
+     *     reason code
+     */
     public static Key of(byte[] bytes) {
         if (bytes.length == 0 || bytes.length > Limits.KEY_BYTES) {
             throw new IllegalArgumentException(
@@ -27,7 +33,7 @@ public final class Key implements Comparable<Key> {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The bytes themselves; not to be changed. */
+    /** Returns the backing array, which must not be modified. */
     public byte[] bytes() {
         return bytes;
     }
@@ -47,7 +53,7 @@ public final class Key implements Comparable<Key> {
         return hash;
     }
 
-    /** As text when it is printable ASCII, else as hex: for logs. */
+    /** Formats the key for logs: as text if it is printable ASCII, otherwise as hex. */
     @Override
     public String toString() {
         for (byte b : bytes) {

@@ -4,27 +4,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Finds the cluster's keys by their beginning, over all partitions, by page. */
+/** Lists the cluster's keys by prefix across all partitions, one page at a time. */
 @FunctionalInterface
 public interface KeyFinder {
-    /** Answers once, on any thread, possibly before it returns. */
+    /** Calls {@code done} once, on any thread, possibly before it returns. */
     void find(Question question, Consumer<Answer> done);
 
     /**
-     * One page.
+     * A request for one page.
      *
-     * @param prefix 0..{@link Limits#KEY_BYTES} bytes; not to be changed
-     * @param after where the page before ended, empty for the first
+     * @param prefix 0..{@link Limits#KEY_BYTES} bytes; must not be modified
+     * @param after exclusive start key; empty for the first page
      * @param limit 1..{@link Limits#KEYS_PER_PAGE}
-     * @param deadlineNanos monotonic
+     * @param deadlineNanos deadline on the monotonic clock
      */
     record Question(byte[] prefix, Optional<Key> after, int limit, long deadlineNanos) {}
 
-    /** A page, or why there is none. */
+    /** A page or an error. */
     sealed interface Answer {
         /**
-         * @param keys in their order, without deleted and expired ones; may be few or none while more follow
-         * @param next where the next page begins, empty when no key follows
+         * @param keys live keys in byte order; may be short or empty even if more pages follow
+         * @param next exclusive start key of the next page; empty on the last page
          */
         record Page(List<Key> keys, Optional<Key> next, long ringEpoch) implements Answer {
             public Page {

@@ -48,7 +48,7 @@ public interface KeyLister {
             boolean unreadable,
             long unappliedVersion) {}
 
-    /** A page, or the reason why there is none. */
+    /** A page or an error. */
     sealed interface Answer {
         /**
          * @param keys in byte order, including deleted and expired keys; empty if records were requested

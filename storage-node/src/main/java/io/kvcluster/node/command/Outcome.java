@@ -4,21 +4,21 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a command ended. A timeout after anything was sent is {@link Unknown}, never "failed". */
+/** The result of a command. A timeout after any message was sent is {@link Unknown}, never {@link NotApplied}. */
 public sealed interface Outcome {
     /**
-     * A write was acknowledged at its level.
+     * The write was acknowledged at the requested consistency level.
      *
-     * @param version HLC of the dot
+     * @param version the write's HLC timestamp
      * @param contextToken opaque causal context that covers the write
      */
     record Applied(long version, byte[] contextToken, Service service) implements Outcome {}
 
     /**
-     * A read was answered.
+     * The read completed.
      *
-     * @param siblings live values, greatest dot first; empty means not found
-     * @param contextToken opaque causal context of what was read, also when nothing was found but deletes are known
+     * @param siblings the key's concurrent versions, greatest dot first; the key is not found if none is live
+     * @param contextToken opaque causal context of the read, which also covers known tombstones
      */
     record Read(List<Version> siblings, byte[] contextToken, Service service) implements Outcome {
         public Read {
@@ -27,12 +27,12 @@ public sealed interface Outcome {
     }
 
     /**
-     * Nothing of it was, or ever will be, applied.
+     * The operation was not applied and never will be.
      *
-     * @param retryable the same request may succeed later
-     * @param message a sentence for people
-     * @param version with VERSION_MISMATCH the present one, 0 when the key has no value
-     * @param leader with NOT_LEADER, and only then
+     * @param retryable whether the same request may succeed later
+     * @param message a human-readable description
+     * @param version for VERSION_MISMATCH, the current version, or 0 if the key has no value
+     * @param leader set only for NOT_LEADER
      */
     record NotApplied(
             Reason reason,
@@ -44,44 +44,53 @@ public sealed interface Outcome {
             this(reason, retryable, message, 0, null);
         }
 
-        /** The cluster has a single leader, which takes the write. */
+        /** Rejects a write on a follower in single-leader mode. */
         public static NotApplied notLeader(String node, Leader leader) {
             return new NotApplied(
                     Reason.NOT_LEADER,
                     true,
-                    "node " + node + " is a follower; " + leader.name() + " takes all writes",
+                    "node " + node + " is a follower; send writes to the leader, " + leader.name(),
                     0,
                     leader);
         }
 
-        /** The condition of a write does not hold. */
+        /** Rejects a write whose condition is not met. */
         public static NotApplied mismatch(long version) {
             return new NotApplied(
                     Reason.VERSION_MISMATCH,
                     false,
                     version == 0
-                            ? "the key has no value now, and the write's condition wants one"
-                            : "the key's version is " + Long.toUnsignedString(version)
-                                    + " now, and the write's condition wants another",
+                            ? "the write's condition is not met: the key has no value"
+                            : "the write's condition is not met: the key's current version is "
+                                    + Long.toUnsignedString(version),
                     version,
                     null);
         }
     }
 
-    /** The member that takes all writes. @param address where the node that says so reaches it */
+    /**
+     * The leader in single-leader mode.
+     *
+     * @param address the leader's address as known to the rejecting node
+     */
     record Leader(String name, String address) {}
 
-    /** A write may or may not have been applied, now or later. Reads end so too when too few replicas answered in time. */
+    /**
+     * The write may have been applied, or may still be applied later. Also used for a read if too few replicas respond
+     * in time.
+     */
     record Unknown(Reason reason, String message) implements Outcome {}
 
     /**
-     * One value of a key. A tombstone among siblings is listed as deleted, with no bytes.
+     * One version of a key. A tombstone is marked as deleted and has no bytes.
      *
-     * @param holder has the value's {@code bytes} from {@code start} on, where the record was read, and is not to be changed
-     * @param expiresAtMillis since 1970; 0 for never
+     * @param holder the buffer into which the record was read; must not be modified
+     * @param start offset of the value in the buffer
+     * @param bytes length of the value
+     * @param expiresAtMillis expiry in Unix milliseconds; 0 for no expiry
      */
     record Version(long version, byte[] holder, int start, int bytes, boolean deleted, long expiresAtMillis) {
-        /** @param value not to be changed */
+        /** @param value must not be modified */
         public Version(long version, byte[] value, boolean deleted) {
             this(version, value, deleted, 0);
         }
@@ -90,12 +99,15 @@ public sealed interface Outcome {
             this(version, value, 0, value.length, deleted, expiresAtMillis);
         }
 
-        /** Not to be changed. */
+        /** Returns the value, which may be the backing array and must not be modified. */
         public byte[] value() {
             return bytes == holder.length ? holder : Arrays.copyOfRange(holder, start, start + bytes);
         }
     }
 
-    /** How it was served: the coordinator's node name, the level used, replicas that answered or acknowledged, epoch of the coordinator's ring. */
+    /**
+     * Response metadata: the coordinator's name, the consistency level used, the number of replicas that responded, and
+     * the coordinator's ring epoch.
+     */
     record Service(String node, ConsistencyLevel level, int replicas, long ringEpoch) {}
 }

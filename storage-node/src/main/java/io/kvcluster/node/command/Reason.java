@@ -1,6 +1,6 @@
 package io.kvcluster.node.command;
 
-/** Why an operation was not, or perhaps not, done. The names are the wire's (kv.proto, Reason); a test holds both together. */
+/** Error reason codes. They are documented in the Reason enum of kv.proto; a test keeps the names in sync. */
 public enum Reason {
     KEY_EMPTY,
     KEY_TOO_LARGE,

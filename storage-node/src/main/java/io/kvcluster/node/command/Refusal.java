@@ -1,30 +1,39 @@
 package io.kvcluster.node.command;
 
-/** Why a store or a replica did not do what it was asked. None of them counts towards any quorum. */
+/** The reason why a store or replica rejected a request. A rejection never counts towards a quorum. */
 public enum Refusal {
-    /** The replica does not know what it holds for the key: the record is damaged, or the copy may lack some. */
-    CANNOT_SAY("cannot say what it holds of the key"),
-    /** The index of the partition is being rebuilt, so that nobody knows what to merge with. */
+    /** The replica's state of the key is unreliable: the record is corrupt, or the replica may have lost records. */
+    CANNOT_SAY("may have missing or corrupt data for the key"),
+    /** The partition's index is being rebuilt, so the existing record cannot be looked up for a merge. */
     RECOVERING("is still rebuilding its index"),
-    /** The message was sent under a ring older than the partition's last change, or became so before it was durable. */
-    WRONG_EPOCH("knows a newer ring"),
-    /** The ring does not name this store for the partition. */
-    NOT_A_REPLICA("has no copy of the partition"),
-    /** A client's write at or below an HLC up to which this replica has promised to hold everything. Its coordinator's clock moves past it with this answer. */
-    BELOW_WATERMARK("has promised to take nothing that old"),
-    /** The partition's group decides on the key, or is taking it over: no quorum does any more. */
-    OWNED("leaves the key to the leader of its partition"),
+    /**
+     * The request's ring epoch predates the partition's last change, either on arrival or before the write became
+     * durable.
+     */
+    WRONG_EPOCH("has a newer ring"),
+    /** The ring does not assign the partition to this store. */
+    NOT_A_REPLICA("is not a replica of the partition"),
+    /**
+     * The client write's HLC timestamp is at or below the replica's promise (ADR 17). The response advances the
+     * coordinator's clock past the promise.
+     */
+    BELOW_WATERMARK("no longer accepts writes with such an old timestamp"),
+    /** The key is Raft-owned or is being promoted, so leaderless quorums can no longer serve it. */
+    OWNED("serves the key only through the partition's Raft leader"),
     /** A queue is full. */
-    OVERLOADED("has too much to write"),
-    /** Less space than the reserve; ends by itself when space returns. */
+    OVERLOADED("is overloaded"),
+    /** Free disk space is below the reserve. Clears automatically when space is freed. */
     DISK_FULL("has a full disk and accepts only deletes"),
-    /** Larger than a segment of the log holds. */
-    TOO_LARGE("cannot keep a record of that size"),
-    /** The client's write would leave more siblings than allowed. Only for stamps. */
-    TOO_MANY_SIBLINGS("holds as many siblings of the key as allowed"),
-    /** The client's context names what this coordinator cannot vouch for. Only for stamps. */
-    BAD_CONTEXT("does not know the versions that the context names"),
-    /** The store failed for good, or is closing. */
+    /** The record does not fit in a log segment. */
+    TOO_LARGE("cannot store a record of that size"),
+    /** The client write would exceed the sibling limit. Only returned when a new version is created. */
+    TOO_MANY_SIBLINGS("has reached the sibling limit for the key"),
+    /**
+     * The client's context refers to versions that this coordinator cannot verify. Only returned when a new version is
+     * created.
+     */
+    BAD_CONTEXT("does not recognize the versions in the context"),
+    /** The store has failed permanently or is closing. */
     FAILED("has a store that failed or is closing");
 
     private final String reason;
@@ -33,7 +42,7 @@ public enum Refusal {
         this.reason = reason;
     }
 
-    /** What a sentence says of the node that refused, after its name. */
+    /** Returns a phrase that follows the rejecting node's name in an error message. */
     public String reason() {
         return reason;
     }

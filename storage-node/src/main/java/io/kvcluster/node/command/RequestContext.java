@@ -3,15 +3,16 @@ package io.kvcluster.node.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a request beside its operation. They travel with the command, so that a new option is read where the wire's rules are and
- * used where it matters, and nothing between them changes. The operations of one batch share them.
+ * The options of a request, shared by all operations of a batch. They are carried with the command, so a new option
+ * changes only the code that parses it and the code that uses it.
  *
- * @param level the level asked for; null means the default of the ring
- * @param deadlineNanos when the client stops waiting, on the environment's monotonic clock
- * @param requestId the client's name for the request, for logs and traces; may be empty
- * @param forwarded another node passed it on: it is coordinated here or refused, never passed on again
- * @param condition of a write; null for none
- * @param forwardToLeader in single-leader mode, a follower forwards a write instead of refusing it
+ * @param level the requested consistency level; null for the ring's default
+ * @param deadlineNanos deadline on the environment's monotonic clock
+ * @param requestId the client's ID for logs and traces; may be empty
+ * @param forwarded true if another node forwarded the request; it is then coordinated here or rejected, never forwarded
+ *     again
+ * @param condition the write's condition; null for none
+ * @param forwardToLeader in single-leader mode, a follower forwards a write instead of rejecting it
  */
 public record RequestContext(
         @Nullable ConsistencyLevel level,
@@ -34,27 +35,27 @@ public record RequestContext(
         return new RequestContext(level, deadlineNanos, requestId, forwarded, condition, true);
     }
 
-    /** The same options, with the condition of one of its operations. */
+    /** Returns a copy with the given condition, or this instance if the condition is null. */
     public RequestContext under(@Nullable Condition its) {
         return its == null
                 ? this
                 : new RequestContext(level, deadlineNanos, requestId, forwarded, its, forwardToLeader);
     }
 
-    /** The same options at another level. */
+    /** Returns a copy with another consistency level. */
     public RequestContext at(ConsistencyLevel other) {
         return new RequestContext(other, deadlineNanos, requestId, forwarded, condition, forwardToLeader);
     }
 
-    /** The write is applied only if this holds of the key. */
+    /** A precondition on the key that must hold for a write to be applied. */
     public sealed interface Condition {
-        /** @param present version of the key; 0 when it has no value */
+        /** @param present the key's current version; 0 if it has no value */
         boolean holds(long present);
 
         /**
-         * The key's version is still this one.
+         * Requires the key to have the given version.
          *
-         * @param version unsigned; 0: the key has no value
+         * @param version an unsigned version; 0 requires that the key has no value
          */
         record IfVersion(long version) implements Condition {
             @Override
@@ -63,7 +64,7 @@ public record RequestContext(
             }
         }
 
-        /** The key has a value. */
+        /** Requires the key to have a value. */
         record IfExists() implements Condition {
             @Override
             public boolean holds(long present) {

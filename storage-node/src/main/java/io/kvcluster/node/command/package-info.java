@@ -1,6 +1,6 @@
 /**
- * The vocabulary of the node: keys, values, the commands that clients give and the outcomes they get. Pure values;
- * depends on the JDK alone. Wire forms are the business of room rpc, replication that of room coordinator.
+ * The node's core value types: keys, client commands, outcomes, consistency levels and limits. They are immutable and
+ * depend only on the JDK. Package {@code wire} encodes commands, and package {@code coordinator} executes them.
  */
 @NullMarked
 package io.kvcluster.node.command;

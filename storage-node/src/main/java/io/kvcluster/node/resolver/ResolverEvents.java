@@ -1,19 +1,19 @@
 package io.kvcluster.node.resolver;
 
-/** What telemetry is told. Any thread; must be cheap. */
+/** Telemetry listener for resolver calls. Called on any thread; implementations must be cheap. */
 public interface ResolverEvents {
-    /** Why the values stay side by side. */
+    /** The reason why values were not merged. */
     enum Failure {
-        /** No jar of the resolver directory has it. */
+        /** No JAR in the resolver directory provides the resolver. */
         MISSING,
         THREW,
         TOO_LARGE,
         TOO_SLOW,
-        /** Too many calls wait, or every thread is held by one that does not end. */
+        /** The queue is full, or every thread is stuck in a call that has timed out. */
         BUSY
     }
 
-    /** So many concurrent values became one. */
+    /** Reports the number of concurrent values that were merged into one. */
     default void resolved(int values) {}
 
     default void failed(Failure why) {}

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The resolvers of this node, by name. */
+/** Looks up this node's custom conflict resolvers by name and runs them. */
 public final class Resolvers {
-    /** Calls at a time. */
+    /** Maximum concurrent calls. */
     public static final int THREADS = 2;
 
-    /** Calls that wait for a thread. */
+    /** Maximum queued calls. */
     public static final int QUEUE = 256;
 
     private static final Logger log = LoggerFactory.getLogger(Resolvers.class);
@@ -27,10 +27,10 @@ public final class Resolvers {
     private final Map<String, ConflictResolver> byName;
     private final Environment.Worker worker;
     private final ResolverEvents events;
-    /** Calls that nobody waits for any more and that have not ended. */
+    /** Calls that have timed out but are still running. */
     private final AtomicInteger overdue = new AtomicInteger();
 
-    /** @param worker with {@link #THREADS} threads and a queue of {@link #QUEUE}, for this alone */
+    /** @param worker a dedicated pool with {@link #THREADS} threads and a queue of {@link #QUEUE} */
     public Resolvers(Map<String, ConflictResolver> byName, Environment.Worker worker, ResolverEvents events) {
         this.byName = Map.copyOf(byName);
         this.worker = worker;
@@ -38,10 +38,11 @@ public final class Resolvers {
     }
 
     /**
-     * Merges the values, in this order, and tells the result on {@code loop}, possibly before this returns and at the latest after
-     * {@link Limits#RESOLVER_MILLIS}: null when there is none, and the values stay as they are.
+     * Merges the values in the given order. {@code done} is called on {@code loop}, possibly before this method returns
+     * and at the latest after {@link Limits#RESOLVER_MILLIS}. It receives null on failure, and the values then remain
+     * siblings.
      *
-     * @param values at least two; not changed
+     * @param values at least two values; not modified
      */
     public void resolve(String name, Key key, List<byte[]> values, Loop loop, Consumer<byte @Nullable []> done) {
         ConflictResolver resolver = byName.get(name);
@@ -59,14 +60,17 @@ public final class Resolvers {
         call.limit = loop.after(Limits.RESOLVER_MILLIS * 1_000_000L, call::giveUp);
     }
 
-    /** One call: run on the worker, ended on the loop, by its result or by the limit, whichever is first. */
+    /**
+     * One resolver call. It runs on the worker, and completes on the loop with its result or a timeout, whichever comes
+     * first.
+     */
     private final class Call {
         private final ConflictResolver resolver;
         private final Key key;
         private final List<byte[]> values;
         private final Loop loop;
         private final Consumer<byte @Nullable []> done;
-        /** On the loop. */
+        /** Accessed only on the loop. */
         Loop.@Nullable Timer limit;
 
         private boolean ended;
@@ -85,17 +89,17 @@ public final class Resolvers {
             this.done = done;
         }
 
-        /** On the worker. */
+        /** Runs on the worker. */
         void run() {
             if (!state.compareAndSet(WAITING, RUNNING)) {
-                return; // given up while it waited
+                return; // timed out in the queue
             }
             byte @Nullable [] result = null;
             Failure failure = null;
             try {
                 result = merged();
                 failure = result.length > Limits.VALUE_BYTES ? Failure.TOO_LARGE : null;
-            } catch (Throwable thrown) { // a user's code: an Error of it must not end the node either
+            } catch (Throwable thrown) { // user code: even an Error must not stop the node
                 failure = Failure.THREW;
                 log.warn("event=resolver-threw resolver={} key={} error={}", resolver.name(), key, thrown.toString());
             }
@@ -113,7 +117,7 @@ public final class Resolvers {
             for (byte[] value : values.subList(1, values.size())) {
                 merged = resolver.merge(key.bytes().clone(), merged, value.clone());
                 if (merged == null) {
-                    throw new NullPointerException("merge gave null");
+                    throw new NullPointerException("merge returned null");
                 }
             }
             return merged;

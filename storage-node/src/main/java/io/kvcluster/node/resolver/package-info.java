@@ -1,6 +1,6 @@
 /**
- * Calls users' conflict resolvers so that a bad one harms nobody: on a bounded worker, never on a core loop, for a bounded time.
- * Whatever goes wrong, the answer is that there is none, and the values stay side by side.
+ * Runs custom conflict resolvers in isolation: on a bounded worker pool, never on an event loop, and with a time limit.
+ * After any failure there is no result, and the values remain siblings.
  */
 @NullMarked
 package io.kvcluster.node.resolver;

@@ -9,7 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the requests under way and their bytes, refuses what is over the bounds, and knows when the last one has ended. Any thread. */
+/**
+ * Admission control: limits the number and total size of in-flight requests, and signals when they have drained.
+ * Thread-safe.
+ */
 public final class Admission {
     public enum Verdict {
         ADMITTED,
@@ -30,9 +33,9 @@ public final class Admission {
         this.maxBytes = limits.requestBytes();
     }
 
-    /** After ADMITTED, and only then, {@link #leave} must follow. */
+    /** Tries to admit a request. The caller must call {@link #leave} if and only if the result is ADMITTED. */
     public Verdict enter() {
-        // Counted before `closed` is read: close() sees this request, or this request sees that it is closed.
+        // Increment before reading `closed`, so that either close() sees this request or this request sees `closed`.
         int now = requests.incrementAndGet();
         if (closed) {
             leave(0);
@@ -46,7 +49,7 @@ public final class Admission {
         return Verdict.ADMITTED;
     }
 
-    /** Takes bytes for a request that has entered. False, and nothing is taken, when there is no room. */
+    /** Reserves bytes for an admitted request. Returns false, and reserves nothing, if the limit would be exceeded. */
     public boolean take(long more) {
         if (bytes.addAndGet(more) > maxBytes) {
             bytes.addAndGet(-more);
@@ -56,7 +59,7 @@ public final class Admission {
         return true;
     }
 
-    /** @param taken all bytes that {@link #take} gave this request */
+    /** @param taken total bytes that the request reserved with {@link #take} */
     public void leave(long taken) {
         bytes.addAndGet(-taken);
         if (requests.decrementAndGet() == 0 && closed) {
@@ -64,7 +67,7 @@ public final class Admission {
         }
     }
 
-    /** Admits nothing from now on. */
+    /** Rejects all further requests. */
     public void close() {
         closed = true;
         if (requests.get() == 0) {
@@ -72,7 +75,7 @@ public final class Admission {
         }
     }
 
-    /** Blocks until the last request has left, at most so long. True when it has. To be called after {@link #close}. */
+    /** Blocks until all requests have completed, and returns false on timeout. Call {@link #close} first. */
     public boolean awaitIdle(Duration grace) throws InterruptedException {
         try {
             idle.get(grace.toMillis(), TimeUnit.MILLISECONDS);
@@ -88,7 +91,7 @@ public final class Admission {
         return requests.get();
     }
 
-    /** Since start. */
+    /** Returns the number of overload rejections since startup. */
     public long refused() {
         return refused.sum();
     }

@@ -12,16 +12,18 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 
 /**
- * The operations of one batch: independent, so a window of them is under way at once, in no promised order; each ends by
- * itself. Outcomes come back on any thread, also before {@code handle} returns, therefore the next operations are started by a
- * loop of one thread at a time, never by recursion. What the reads of a batch may return together is bounded as what its writes
- * may carry is: the rest is to be read one by one.
+ * Runs the independent operations of a batch, in no guaranteed order, with a limited number in flight.
+ *
+ * <p>Outcomes arrive on any thread, possibly before {@code handle} returns. To avoid recursion, further operations are
+ * started in a loop that one thread runs at a time. Reads share the size limit that applies to the writes of a batch;
+ * the client must fetch the keys beyond it separately.
  */
 public final class BatchRun {
     private static final Outcome READS_TOO_MUCH = new Outcome.NotApplied(
             Reason.BATCH_TOO_LARGE,
             false,
-            "the values read by this batch have more than " + Limits.BATCH_BYTES + " bytes; read this key alone");
+            "the values read by this batch exceed " + Limits.BATCH_BYTES
+                    + " bytes; read this key in a separate request");
 
     private final CommandHandler handler;
     private final List<Command> commands;
@@ -29,9 +31,9 @@ public final class BatchRun {
     private final AtomicReferenceArray<Outcome> outcomes;
     private final AtomicInteger waiting;
     private final AtomicLong readBytes = new AtomicLong();
-    /** Starts that were granted and not yet made; the thread that raises it from 0 makes them. */
+    /** Unused permits to start an operation. The thread that raises the count from 0 runs the start loop. */
     private final AtomicInteger granted = new AtomicInteger();
-    /** Written only by the thread that makes the starts. */
+    /** Written only by the thread that runs the start loop. */
     private int next;
 
     private BatchRun(CommandHandler handler, List<Command> commands, Consumer<List<Outcome>> done) {
@@ -42,10 +44,10 @@ public final class BatchRun {
         this.waiting = new AtomicInteger(commands.size());
     }
 
-    /** @param done hears the outcomes once, in the order of the commands, on any thread; must not block */
+    /** @param done receives the outcomes in command order; called once, on any thread, and must not block */
     public static void start(CommandHandler handler, List<Command> commands, Consumer<List<Outcome>> done) {
         if (commands.isEmpty()) {
-            throw new IllegalArgumentException("an empty batch has no last outcome");
+            throw new IllegalArgumentException("a batch must have at least one command");
         }
         new BatchRun(handler, commands, done).grant(RpcLimits.BATCH_WINDOW);
     }

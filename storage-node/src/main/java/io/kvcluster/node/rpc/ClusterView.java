@@ -7,17 +7,17 @@ import io.kvcluster.proto.ring.RingTable;
 import java.util.List;
 import java.util.Optional;
 
-/** The cluster as this node knows it, for clients. Any thread; returns published snapshots at once. */
+/** Client-facing view of the cluster. Thread-safe and non-blocking: methods return published snapshots. */
 public interface ClusterView {
-    /** Empty before the first ring. */
+    /** Returns the current ring; empty until the node has received one. */
     Optional<RingTable> ring();
 
-    /** The members of the ring in its order; empty before the first ring. */
+    /** Returns the members in ring order; empty until the node has a ring. */
     List<NodeView> nodes();
 
-    /** The member that takes all writes, by name; empty while there is none, and where every node takes them. */
+    /** Returns the leader's name in single-leader mode; empty in leaderless mode or while there is no leader. */
     Optional<String> leader();
 
-    /** Where a key lives, primary first; empty before the first ring. */
+    /** Returns the key's partition and replicas, primary first; empty until the node has a ring. */
     Optional<GetMappingResponse> mapping(Key key);
 }

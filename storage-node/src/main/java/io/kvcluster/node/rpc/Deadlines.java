@@ -4,7 +4,7 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.seams.Clock;
 import java.util.concurrent.TimeUnit;
 
-/** From what a client says about its patience to a command's deadline on the monotonic clock, in nanoseconds. */
+/** Converts client timeouts to command deadlines, in nanoseconds on the monotonic clock. */
 public final class Deadlines {
     private static final long STANDARD = TimeUnit.MILLISECONDS.toNanos(Limits.DEFAULT_DEADLINE_MILLIS);
     private static final long LONGEST = TimeUnit.MILLISECONDS.toNanos(Limits.MAX_DEADLINE_MILLIS);
@@ -16,21 +16,21 @@ public final class Deadlines {
         this.clock = clock;
     }
 
-    /** For a client that names none. */
+    /** Returns the deadline for a request without a timeout. */
     public long standard() {
         return clock.nanos() + STANDARD;
     }
 
     /**
-     * For a client that waits so long from now. A tenth of it, at most 50 ms, is kept for the way back: an answer that says what
-     * happened is worth more than the client's own time-out.
+     * Returns the deadline for a client with the given time left. It reserves 10%, at most 50 ms, for the response, so
+     * that the client receives the actual outcome before its own timeout fires.
      */
     public long within(long leftNanos) {
         long left = Math.clamp(leftNanos, 0, LONGEST);
         return clock.nanos() + left - Math.min(left / 10, LARGEST_MARGIN);
     }
 
-    /** From now; negative when it has passed. */
+    /** Returns the time until the deadline; negative if it has passed. */
     public long leftNanos(long deadlineNanos) {
         return deadlineNanos - clock.nanos();
     }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A handler that throws has a bug: the outcome is unknown to the client, and the log has the exception. */
+/** Logs an exception thrown by the handler, which is always a bug, and reports an unknown outcome to the client. */
 record GuardedHandler(CommandHandler handler) implements CommandHandler {
     private static final Logger log = LoggerFactory.getLogger(GuardedHandler.class);
 
@@ -18,7 +18,7 @@ record GuardedHandler(CommandHandler handler) implements CommandHandler {
             handler.handle(command, done);
         } catch (RuntimeException bug) {
             log.error("event=command_failed request_id={}", command.request().requestId(), bug);
-            done.accept(new Outcome.Unknown(Reason.INTERNAL, "this node met an error of its own; its log tells more"));
+            done.accept(new Outcome.Unknown(Reason.INTERNAL, "internal error; see the node's log for details"));
         }
     }
 }

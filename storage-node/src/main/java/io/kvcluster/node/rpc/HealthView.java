@@ -2,13 +2,13 @@ package io.kvcluster.node.rpc;
 
 import io.kvcluster.proto.admin.NodeStatus;
 
-/** How the node is, for probes and people. Any thread; returns at once. */
+/** The node's health, for probes and status endpoints. Thread-safe and non-blocking. */
 public interface HealthView {
     Health now();
 
-    /** @param message why, when it is not serving; a sentence or empty */
+    /** @param message the reason why the node is not serving; may be empty */
     record Health(NodeStatus.Phase phase, String message) {
-        /** True when clients' operations have a chance. */
+        /** Returns true if the node serves client requests. */
         public boolean ready() {
             return phase == NodeStatus.Phase.SERVING;
         }

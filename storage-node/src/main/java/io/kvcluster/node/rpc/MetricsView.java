@@ -1,8 +1,8 @@
 package io.kvcluster.node.rpc;
 
-/** The page behind /metrics. Any thread; may take milliseconds. */
+/** Renders the /metrics response. Thread-safe; may take several milliseconds. */
 public interface MetricsView {
-    /** @param accept the client's Accept header, empty for none; decides the format */
+    /** @param accept the Accept header, which selects the format; empty if absent */
     Page render(String accept);
 
     record Page(String contentType, byte[] body) {}

@@ -1,4 +1,4 @@
 package io.kvcluster.node.rpc;
 
-/** The names of this node, fixed at start. */
+/** The identity of this node, fixed at startup. */
 public record NodeInfo(String cluster, String name, String version) {}

@@ -11,26 +11,26 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Why a client gets no result: the one form of it, before gRPC or HTTP dress it.
+ * A client-facing error, independent of its gRPC or HTTP encoding.
  *
- * @param effect what the client may assume of the store
- * @param retryable the same request may succeed later
- * @param details more facts by name, in order: texts and whole numbers; names are camel case as in JSON
+ * @param effect whether the operation may have changed data
+ * @param retryable whether the same request may succeed later
+ * @param details ordered additional fields, with camel-case names and string or integer values
  */
 public record Problem(Reason reason, Effect effect, boolean retryable, String message, Map<String, Object> details) {
     public enum Effect {
-        /** Nothing was, nor will be, applied. */
+        /** The operation was not applied and never will be. */
         NONE,
-        /** A write may have been applied, now or later. */
+        /** The write may have been applied, or may still be applied later. */
         MAYBE_APPLIED,
-        /** A read without an answer: there was nothing to apply. */
+        /** A read did not complete. No data was changed. */
         READ_UNANSWERED
     }
 
-    /** Name of a detail: where the leader is reached. */
+    /** Name of the detail that holds the leader's address. */
     public static final String LEADER_ADDRESS = "leaderAddress";
 
-    /** Base64 without padding, safe in URLs and headers: how contexts and binary keys are written in text. */
+    /** Unpadded base64url, the text encoding of contexts and binary keys. It is safe in URLs and headers. */
     public static final Base64.Encoder BASE64URL = Base64.getUrlEncoder().withoutPadding();
 
     private boolean unknown() {
@@ -50,7 +50,7 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
         putUnlessEmpty(details, "field", refusal.field());
         putUnlessEmpty(details, "value", refusal.value());
         putUnlessEmpty(details, "limit", refusal.limit());
-        // Of all that is found before a command exists, only lack of room passes by itself.
+        // Overload is the only transient error that can occur before a command is created.
         boolean retryable = refusal.reason() == Reason.OVERLOADED;
         return new Problem(refusal.reason(), Effect.NONE, retryable, refusal.message(), details);
     }
@@ -78,7 +78,9 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
         return new Problem(unknown.reason(), Effect.MAYBE_APPLIED, false, message, Map.of());
     }
 
-    /** @param callerEpoch of the caller's ring, 0 for none: a newer one is named */
+    /**
+     * @param callerEpoch the client's ring epoch, or 0 for none; the details include the node's epoch if it is newer
+     */
     public static Problem notFound(Outcome.Read read, long callerEpoch) {
         Map<String, Object> details = new LinkedHashMap<>();
         putUnlessEmpty(details, "context", BASE64URL.encodeToString(read.contextToken()));
@@ -96,7 +98,7 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
                 Reason.NO_RING,
                 Effect.NONE,
                 true,
-                "this node has no ring yet; the operator has not sent one",
+                "this node has not received a ring from the operator yet; try again later",
                 Map.of());
     }
 
@@ -107,12 +109,16 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
 
     public static Problem shuttingDown() {
         return new Problem(
-                Reason.SHUTTING_DOWN, Effect.NONE, true, "this node is shutting down; ask another", Map.of());
+                Reason.SHUTTING_DOWN,
+                Effect.NONE,
+                true,
+                "this node is shutting down; send the request to another node",
+                Map.of());
     }
 
-    /** A bug, after which the outcome is unknown. The log has the exception; an answer never has. */
+    /** An internal error with an unknown outcome. The exception is logged and never included in the response. */
     public static Problem internal(boolean write) {
-        return of(new Outcome.Unknown(Reason.INTERNAL, "this node met an error of its own; its log tells more"), write);
+        return of(new Outcome.Unknown(Reason.INTERNAL, "internal error; see the node's log for details"), write);
     }
 
     private static void putUnlessEmpty(Map<String, Object> details, String name, String value) {

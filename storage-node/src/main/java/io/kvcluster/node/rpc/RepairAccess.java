@@ -6,10 +6,13 @@ import io.kvcluster.proto.repair.RepairRequest;
 import io.kvcluster.proto.repair.RepairResponse;
 import java.util.function.Consumer;
 
-/** Clients' requests to repair. Any thread; must not block. */
+/**
+ * Starts anti-entropy repair and reports its status for clients. Implementations must be thread-safe and must not
+ * block.
+ */
 public interface RepairAccess {
     RepairResponse ask(RepairRequest request);
 
-    /** @param done once, on any thread, after what was asked before took effect */
+    /** @param done called once, on any thread, after earlier repair requests have taken effect */
     void tell(GetRepairRequest request, Consumer<GetRepairResponse> done);
 }

@@ -10,21 +10,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The memory of responses that clients have not taken yet, of all clients of one server together. When half of it is used, clients
- * that took nothing for a while are disconnected; when all of it is, more responses to reads are refused. Any thread.
+ * Limits the memory of undelivered responses across all clients of one server. Above half of the limit, stalled clients
+ * are disconnected. At the limit, read responses are rejected. Thread-safe.
  */
 public final class ResponseMemory {
-    /** Responses up to this size may use all of the memory, larger ones three quarters: small requests go on longer. */
+    /**
+     * Responses up to this size may use the whole budget, larger ones only 75%, so that small requests keep working
+     * under pressure.
+     */
     public static final int SMALL_BYTES = 64 * 1024;
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The outcome of a read whose value finds no place. */
+    /** The outcome of a read whose response does not fit in the budget. */
     public static final Outcome.NotApplied FULL = new Outcome.NotApplied(
             Reason.OVERLOADED,
             true,
-            "this node has as many answers waiting for clients that do not take them as it can hold; try again later");
+            "this node's response buffers are full because clients are reading too slowly; try again later");
 
     private final long maxBytes;
     private final Clock clock;
@@ -39,19 +42,23 @@ public final class ResponseMemory {
         this.nextCheck = new AtomicLong(clock.nanos());
     }
 
-    /** For a response that finds no place when it is complete. @param batch writes of it may have been applied */
+    /**
+     * Returns the error for a finished response that does not fit in the budget.
+     *
+     * @param batch true for a batch, whose writes may have been applied
+     */
     public static Problem full(boolean batch) {
         return batch ? Problem.of(new Outcome.Unknown(FULL.reason(), FULL.message()), true) : Problem.of(FULL);
     }
 
-    /** @param disconnect ends the client's connection, from any thread, perhaps more than once */
+    /** @param disconnect closes the client's connection; may be called repeatedly and from any thread */
     public Client client(Runnable disconnect) {
         Client client = new Client(disconnect);
         clients.add(client);
         return client;
     }
 
-    /** Since start. */
+    /** Returns the number of responses rejected since startup. */
     public long refused() {
         return refused.sum();
     }
@@ -73,18 +80,18 @@ public final class ResponseMemory {
         }
     }
 
-    /** The responses that one client has not taken yet. */
+    /** Tracks the undelivered responses of one client. */
     public final class Client {
         private final Runnable disconnect;
         private final AtomicLong held = new AtomicLong();
-        /** When it last took something, or had nothing to take. */
+        /** Monotonic time at which the client last consumed data or had none pending. */
         private volatile long moved;
 
         private Client(Runnable disconnect) {
             this.disconnect = disconnect;
         }
 
-        /** False, and nothing is taken, when the memory is full. */
+        /** Reserves bytes. Returns false, and reserves nothing, if the budget is exhausted. */
         public boolean take(long bytes) {
             long most = bytes > SMALL_BYTES ? maxBytes / 4 * 3 : maxBytes;
             if (used.get() + bytes > most) {
@@ -96,7 +103,7 @@ public final class ResponseMemory {
             return true;
         }
 
-        /** For responses that cannot be refused any more, because something was done. */
+        /** Reserves bytes even above the limit, for a response that must be sent, such as that of an applied write. */
         public void takeAnyway(long bytes) {
             if (held.getAndAdd(bytes) == 0) {
                 moved = clock.nanos();
@@ -106,7 +113,7 @@ public final class ResponseMemory {
             }
         }
 
-        /** The client received these bytes, or never will. */
+        /** Releases bytes that were delivered or dropped. */
         public void release(long bytes) {
             if (bytes > 0) {
                 moved = clock.nanos();
@@ -115,18 +122,18 @@ public final class ResponseMemory {
             }
         }
 
-        /** Its connection ended. Bytes that it holds are still to be released. */
+        /** Unregisters the client after its connection has closed. Its reserved bytes must still be released. */
         public void leave() {
             clients.remove(this);
         }
 
-        /** For one request. */
+        /** Creates the reservation for one request. */
         public Response response() {
             return new Response(this);
         }
     }
 
-    /** The bytes that are held for one request of a client, until it ends. */
+    /** The bytes reserved for one request until it completes. */
     public static final class Response {
         private static final long ENDED = -1;
 
@@ -137,12 +144,14 @@ public final class ResponseMemory {
             this.client = client;
         }
 
-        /** False, and nothing is taken, when the memory is full, or the request has ended. */
+        /**
+         * Reserves bytes. Returns false, and reserves nothing, if the budget is exhausted or the request has completed.
+         */
         public boolean take(long bytes) {
             return client.take(bytes) && keep(bytes);
         }
 
-        /** As {@link Client#takeAnyway}. */
+        /** See {@link Client#takeAnyway}. */
         public void takeAnyway(long bytes) {
             client.takeAnyway(bytes);
             keep(bytes);
@@ -156,12 +165,12 @@ public final class ResponseMemory {
             return !late;
         }
 
-        /** The values that were held became something else, which is counted anew. */
+        /** Releases the bytes reserved so far, so that the encoded response can be reserved in place of the values. */
         public void release() {
             client.release(held.getAndUpdate(before -> before == ENDED ? ENDED : 0));
         }
 
-        /** The client received the response, or never will. */
+        /** Releases the reservation permanently, after the response was delivered or dropped. */
         public void end() {
             client.release(held.getAndSet(ENDED));
         }

@@ -5,7 +5,7 @@ import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.RequestTracing;
 
-/** The rest of the node, as the clients' interfaces need it. */
+/** The node services that the client APIs depend on. */
 public record RpcBackend(
         NodeInfo info,
         CommandHandler handler,
@@ -19,7 +19,7 @@ public record RpcBackend(
         handler = new GuardedHandler(handler);
     }
 
-    /** Without tracing. */
+    /** Creates a backend with tracing disabled. */
     public RpcBackend(
             NodeInfo info,
             CommandHandler handler,
@@ -31,7 +31,7 @@ public record RpcBackend(
         this(info, handler, keys, finder, cluster, health, metrics, RequestTracing.OFF);
     }
 
-    /** The backend of the ports behind the leader Service. */
+    /** Returns the backend for the ports of the leader Service, which forwards writes to the leader. */
     public RpcBackend forwardingToLeader() {
         return new RpcBackend(
                 info,

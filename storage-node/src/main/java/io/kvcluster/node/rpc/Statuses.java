@@ -4,13 +4,13 @@ import io.grpc.Status;
 import io.kvcluster.node.command.Reason;
 
 /**
- * Reasons to status codes: the one place. HTTP 504 and gRPC DEADLINE_EXCEEDED and UNKNOWN are given for unknown outcomes and
- * for nothing else, so that a client may trust the code alone.
+ * Maps reason codes to HTTP and gRPC status codes. The node uses HTTP 504 and gRPC DEADLINE_EXCEEDED and UNKNOWN for
+ * all unknown outcomes and for no other error, so its status code alone identifies them.
  */
 final class Statuses {
     private Statuses() {}
 
-    /** @param unknown the outcome is Unknown: it may have been applied */
+    /** @param unknown true if the operation may have been applied */
     static Status.Code grpc(Reason reason, boolean unknown) {
         if (unknown) {
             return reason == Reason.TIMEOUT ? Status.Code.DEADLINE_EXCEEDED : Status.Code.UNKNOWN;
@@ -37,7 +37,7 @@ final class Statuses {
             case UNKNOWN_PATH, METHOD_NOT_ALLOWED, NOT_BUILT -> Status.Code.UNIMPLEMENTED;
             case FOREIGN_ORIGIN -> Status.Code.PERMISSION_DENIED;
             case NOT_FOUND -> Status.Code.NOT_FOUND;
-            // The client must change something first: read the siblings and write with their context; ask a replica.
+            // A plain retry fails again. The client must first resolve the siblings, or contact a replica.
             case TOO_MANY_SIBLINGS -> Status.Code.ABORTED;
             case NOT_A_REPLICA, VERSION_MISMATCH, NEEDS_LAST_WRITER_WINS, NOT_LEADER -> Status.Code.FAILED_PRECONDITION;
             case OVERLOADED, DISK_FULL -> Status.Code.RESOURCE_EXHAUSTED;
@@ -50,14 +50,14 @@ final class Statuses {
                     WRONG_EPOCH,
                     STORE_FAILED,
                     NO_LEADER,
-                    // The time was over, or the peer gone, before anything was sent.
+                    // The deadline passed, or the peer disconnected, before anything was sent.
                     TIMEOUT,
                     PEER_LOST -> Status.Code.UNAVAILABLE;
             case INTERNAL -> Status.Code.INTERNAL;
         };
     }
 
-    /** @param unknown the outcome is Unknown: it may have been applied */
+    /** @param unknown true if the operation may have been applied */
     static int http(Reason reason, boolean unknown) {
         if (unknown) {
             return 504;

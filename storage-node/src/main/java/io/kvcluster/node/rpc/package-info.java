@@ -1,8 +1,10 @@
 /**
- * The clients' interfaces, in two packages that do not know each other: {@code rpc.grpc} and {@code rpc.http}. Each decodes and
- * checks a request, hands the command on, and turns its one outcome into an answer. Here is what both share: the views of the
- * node that the root gives them ({@link io.kvcluster.node.rpc.RpcBackend}), the bounds of requests and responses, and the one
- * form of every refusal ({@link io.kvcluster.node.rpc.Problem}) with its status codes. Nothing here knows replicas or disks.
+ * The client APIs and the code that they share.
+ *
+ * <p>{@code rpc.grpc} and {@code rpc.http} do not depend on each other. Each decodes and validates a request, submits
+ * the command, and converts its outcome to a response. This package holds their view of the node ({@link
+ * io.kvcluster.node.rpc.RpcBackend}), the limits on in-flight requests and buffered responses, and the common error
+ * model ({@link io.kvcluster.node.rpc.Problem}) with its status codes. It does not depend on replication or storage.
  */
 @NullMarked
 package io.kvcluster.node.rpc;

@@ -1,12 +1,12 @@
 package io.kvcluster.node.telemetry;
 
-/** Label {@code kind}: what must never happen. Each has a test that raises it. */
+/** Values of the {@code kind} label of the consistency violation counter. A test triggers each one. */
 public enum ConsistencyViolation {
-    /** One dot names two different values. */
+    /** Two different values have the same dot. */
     DOT_REUSE,
-    /** Two rings of one epoch differ. */
+    /** Two different rings have the same epoch. */
     RING_FORK,
-    /** A client write came in at or below the repair watermark. */
+    /** A client write arrived at or below the repair watermark. */
     CLIENT_WRITE_BELOW_WATERMARK,
     /** Stored bytes do not match their checksum. */
     CHECKSUM

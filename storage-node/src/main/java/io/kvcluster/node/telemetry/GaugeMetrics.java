@@ -7,74 +7,74 @@ import java.util.Map;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
-/** The metrics that are read by each scrape. */
+/** Registers the metrics that are computed on each scrape. */
 final class GaugeMetrics {
     private GaugeMetrics() {}
 
     static void register(NodeGauges node, PrometheusRegistry registry) {
-        gauge(registry, "kvstore_ready", "1 when the node serves clients", () -> node.ready() ? 1 : 0);
-        gauge(registry, "kvstore_ring_epoch", "Epoch of the ring in use, 0 before the first", node::ringEpoch);
+        gauge(registry, "kvstore_ready", "1 if the node is ready to serve client requests", () -> node.ready() ? 1 : 0);
+        gauge(registry, "kvstore_ring_epoch", "Epoch of the current ring, or 0 if the node has none", node::ringEpoch);
         gauge(
                 registry,
                 "kvstore_under_replicated_partitions",
-                "Partitions held here with fewer live replicas than the ring names",
+                "Local partitions with fewer reachable replicas than the ring assigns",
                 node::underReplicatedPartitions);
-        gauges(registry, "kvstore_loop_queue_depth", "Tasks waiting in a core loop", "loop", node::queueDepthByLoop);
+        gauges(registry, "kvstore_loop_queue_depth", "Tasks queued on an event loop", "loop", node::queueDepthByLoop);
         gauges(
                 registry,
                 "kvstore_requests_in_flight",
-                "Client requests under way",
+                "Client requests in flight",
                 "protocol",
                 node::requestsByProtocol);
         gauge(
                 registry,
                 "kvstore_disk_free_bytes",
-                "Free bytes of the data volume",
+                "Free space on the data volume in bytes",
                 () -> node.disk().freeBytes());
         gauge(
                 registry,
                 "kvstore_disk_total_bytes",
-                "Size of the data volume",
+                "Size of the data volume in bytes",
                 () -> node.disk().totalBytes());
         gauge(
                 registry,
                 "kvstore_disk_full",
-                "1 while writes are refused for lack of space",
+                "1 if writes are rejected because the disk is full",
                 () -> node.disk().full() ? 1 : 0);
         storage(node, registry);
-        gauge(registry, "kvstore_peers", "Other members of the ring", node::peers);
-        gauge(registry, "kvstore_peers_up", "Other members that are up", node::peersUp);
+        gauge(registry, "kvstore_peers", "Number of other members in the ring", node::peers);
+        gauge(registry, "kvstore_peers_up", "Number of other members that are reachable", node::peersUp);
         gauge(
                 registry,
                 "kvstore_clock_offset_seconds",
-                "Largest difference to the clock of a peer, positive when the peer is ahead",
+                "Largest clock offset to a peer, positive if the peer is ahead",
                 () -> node.clock().offsetMillis() / 1e3);
         gauge(
                 registry,
                 "kvstore_clock_out_of_step",
-                "1 while nothing is coordinated here, for the clock differs too much from the majority's",
+                "1 if the node does not coordinate requests because of clock skew against the majority",
                 () -> node.clock().outOfStep() ? 1 : 0);
         CounterWithCallback.builder()
                 .name("kvstore_clock_frames_refused_total")
-                .help("Frames of peers refused whole, for their clock was too far ahead")
+                .help("Peer frames rejected because their timestamp was too far ahead")
                 .callback(counter -> counter.call(node.clock().framesRefused()))
                 .register(registry);
         counter(
                 registry,
                 "kvstore_unreadable_messages_total",
-                "Messages of peers that could not be read, and counted as refusals",
+                "Peer messages that could not be parsed and were treated as rejections",
                 node::unreadableMessages);
         repair(node, registry);
         groups(node, registry);
         CounterWithCallback.builder()
                 .name("kvstore_overload_rejections_total")
-                .help("Work refused because something was full")
+                .help("Requests and tasks rejected because a queue or memory limit was reached")
                 .labelNames("where")
                 .callback(counter -> node.overloadRejections().forEach((where, count) -> counter.call(count, where)))
                 .register(registry);
         CounterWithCallback.builder()
                 .name("kvstore_index_rebuilds_total")
-                .help("Times that the index was built anew from the log")
+                .help("Index rebuilds from the log")
                 .callback(counter -> counter.call(node.indexRebuilds()))
                 .register(registry);
     }
@@ -83,39 +83,39 @@ final class GaugeMetrics {
         gauge(
                 registry,
                 "kvstore_log_segments",
-                "Files of the log",
+                "Number of log segment files",
                 () -> node.logSpace().segments());
         gauge(
                 registry,
                 "kvstore_log_bytes",
-                "Bytes of the log",
+                "Size of the log in bytes",
                 () -> node.logSpace().bytes());
         gauge(
                 registry,
                 "kvstore_log_live_ratio",
-                "Part of the log's sealed segments that is live",
+                "Fraction of the bytes in sealed log segments that is live",
                 () -> node.logSpace().liveRatio());
         gauge(
                 registry,
                 "kvstore_hints",
-                "Writes kept for other stores",
+                "Hints stored for hinted handoff to other stores",
                 () -> node.hints().hints());
         gauge(
                 registry,
                 "kvstore_hint_bytes",
-                "Bytes of the log that hints take",
+                "Log space used by hints in bytes",
                 () -> node.hints().bytes());
         counter(
                 registry,
                 "kvstore_compaction_rewritten_bytes_total",
-                "Bytes that compaction appended to the log again",
+                "Bytes rewritten by log compaction",
                 () -> node.logSpace().rewrittenBytes());
         counter(
                 registry,
                 "kvstore_compaction_freed_bytes_total",
-                "Bytes of segments that compaction removed",
+                "Bytes of log segments deleted by compaction",
                 () -> node.logSpace().freedBytes());
-        counter(registry, "kvstore_corrupt_records_total", "Records that were found damaged", node::corruptRecords);
+        counter(registry, "kvstore_corrupt_records_total", "Corrupt records detected", node::corruptRecords);
     }
 
     private static void groups(NodeGauges node, PrometheusRegistry registry) {
@@ -127,7 +127,7 @@ final class GaugeMetrics {
         gauge(
                 registry,
                 "kvstore_groups_without_leader",
-                "Raft groups here that know no leader",
+                "Local Raft groups with no known leader",
                 () -> node.groups().leaderless());
         gauge(
                 registry,
@@ -152,22 +152,22 @@ final class GaugeMetrics {
         gauge(
                 registry,
                 "kvstore_group_lag_entries",
-                "Entries that the slowest member lacks of a group that this node leads",
+                "Largest follower lag, in entries, among the Raft groups that this node leads",
                 () -> node.groups().lag());
         counter(
                 registry,
                 "kvstore_elections_won_total",
-                "Times that this node began to lead a group",
+                "Raft elections won by this node",
                 () -> node.groups().electionsWon());
         counter(
                 registry,
                 "kvstore_keys_taken_over_total",
-                "Keys on which a group decides from then on, and no quorum",
+                "Keys promoted from leaderless quorums to Raft ownership",
                 () -> node.groups().keysTakenOver());
         counter(
                 registry,
                 "kvstore_group_copies_total",
-                "Times that this node got records, for a leader had dropped the entries",
+                "State transfers received because the Raft leader no longer had the required entries",
                 () -> node.groups().copies());
     }
 
@@ -188,32 +188,32 @@ final class GaugeMetrics {
         gauge(
                 registry,
                 "kvstore_dirty_pairs",
-                "Pairs of replicas that may differ",
+                "Replica pairs that may differ and need anti-entropy repair",
                 () -> node.repair().dirtyPairs());
         gauge(
                 registry,
                 "kvstore_suspect_partitions",
-                "Partitions that must be healed first",
+                "Local partitions that may have lost data and serve no reads until repaired",
                 () -> node.repair().suspectPartitions());
         gauge(
                 registry,
                 "kvstore_damaged_records",
-                "Damaged records that wait for a copy",
+                "Corrupt records waiting to be restored from another replica",
                 () -> node.repair().damagedRecords());
         gauge(
                 registry,
                 "kvstore_repaired_up_to_seconds",
-                "Age of the newest state that all replicas are known to share",
+                "Age of the oldest repair watermark, up to which all replicas are known to agree",
                 () -> node.repair().repairedUpToSeconds());
         gauge(
                 registry,
                 "kvstore_scrub_partitions_left",
-                "Partitions that a scrub has not read yet",
+                "Partitions that the running scrub has not verified yet",
                 () -> node.repair().scrubPartitionsLeft());
         gauge(
                 registry,
                 "kvstore_tombstones",
-                "Keys held that are deleted or may expire",
+                "Stored keys that are deleted or have an expiry",
                 () -> node.repair().tombstones());
     }
 

@@ -4,7 +4,7 @@ import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
-/** The durable log. Any thread; additions only. */
+/** Metrics of the write-ahead log. Thread-safe. */
 public final class LogMetrics {
     private static final double[] FSYNC_SECONDS = {
         0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
@@ -18,14 +18,14 @@ public final class LogMetrics {
     LogMetrics(PrometheusRegistry registry) {
         Histogram fsyncs = Histogram.builder()
                 .name("kvstore_log_fsync_seconds")
-                .help("Time of one fsync of the log")
+                .help("Duration of a log fsync")
                 .classicOnly()
                 .classicUpperBounds(FSYNC_SECONDS)
                 .withoutExemplars()
                 .register(registry);
         Histogram groups = Histogram.builder()
                 .name("kvstore_log_group_records")
-                .help("Records made durable by one fsync")
+                .help("Records per group commit (one fsync)")
                 .classicOnly()
                 .classicUpperBounds(GROUP_RECORDS)
                 .withoutExemplars()
@@ -34,7 +34,7 @@ public final class LogMetrics {
         group = groups;
     }
 
-    /** One group of records was made durable. */
+    /** Records one group commit. */
     public void synced(int records, long nanos) {
         group.observe(records);
         fsync.observe(nanos * SECONDS_PER_NANO);

@@ -2,11 +2,14 @@ package io.kvcluster.node.telemetry;
 
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** One log: what libraries write by java.util.logging goes where everything goes (logback.xml: one line, key=value, stdout). */
+/**
+ * Routes java.util.logging output from libraries to the node's log, which logback.xml formats as key=value lines on
+ * stdout.
+ */
 public final class Logging {
     private Logging() {}
 
-    /** Once, first thing in main. */
+    /** Call once, at the start of main. */
     public static void install() {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();

@@ -2,27 +2,27 @@ package io.kvcluster.node.telemetry;
 
 import java.util.Map;
 
-/** What a scrape reads of the node: published snapshots. Any thread; each returns at once. */
+/** The node state that a metrics scrape reads. Thread-safe and non-blocking: methods return published snapshots. */
 public interface NodeGauges {
-    /** True when clients' operations have a chance. */
+    /** Returns true if the node serves client requests. */
     boolean ready();
 
-    /** 0 before the first ring. */
+    /** Returns the current ring epoch, or 0 if the node has no ring. */
     long ringEpoch();
 
-    /** Partitions held here of which fewer replicas than the ring names are up. */
+    /** Counts the local partitions with fewer reachable replicas than the ring assigns. */
     int underReplicatedPartitions();
 
-    /** Tasks waiting, by the name of their loop. */
+    /** Returns the number of queued tasks by event loop name. */
     Map<String, Integer> queueDepthByLoop();
 
-    /** Requests under way, by protocol: grpc, http. */
+    /** Returns the number of in-flight requests by protocol (grpc, http). */
     Map<String, Integer> requestsByProtocol();
 
-    /** Work refused since start because something was full, by where it was: grpc, http, loop, peer, … */
+    /** Returns overload rejections since startup by component, such as grpc, http, loop or peer. */
     Map<String, Long> overloadRejections();
 
-    /** How often the index was built anew from the log since start. */
+    /** Counts index rebuilds from the log since startup. */
     long indexRebuilds();
 
     DiskSpace disk();
@@ -31,13 +31,13 @@ public interface NodeGauges {
 
     HintSpace hints();
 
-    /** Records that a read, compaction or a scrub found damaged, since start. */
+    /** Counts corrupt records detected by reads, compaction or scrubs since startup. */
     long corruptRecords();
 
-    /** Messages of peers that could not be read, since start. */
+    /** Counts unparsable peer messages since startup. */
     long unreadableMessages();
 
-    /** Other members of the ring. */
+    /** Counts the other members of the ring. */
     int peers();
 
     int peersUp();
@@ -49,11 +49,11 @@ public interface NodeGauges {
     GroupState groups();
 
     /**
-     * The partitions' Raft groups; counts since start.
+     * State of the local Raft groups. Totals are counted since startup.
      *
-     * @param led by this node
-     * @param leaderless take part here, and know no leader
-     * @param lag entries that the slowest member of a group lacks which this node leads
+     * @param led groups that this node leads
+     * @param leaderless local groups with no known leader
+     * @param lag largest follower lag, in entries, among the groups that this node leads
      */
     record GroupState(
             int led,
@@ -68,13 +68,13 @@ public interface NodeGauges {
             long memoryLimitBytes) {}
 
     /**
-     * @param oldestHintSeconds age of the oldest hint; 0 without any
-     * @param dirtyPairs pairs of a partition here and another replica that may differ
-     * @param suspectPartitions that do not answer until they are healed
-     * @param damagedRecords known to be, and not yet written again
-     * @param repairedUpToSeconds age of the smallest watermark; 0 while some partition has none
-     * @param scrubPartitionsLeft of a scrub under way
-     * @param tombstones keys of which nothing but tombstones, or versions that expire, is held
+     * @param oldestHintSeconds age of the oldest hint; 0 if there are none
+     * @param dirtyPairs pairs of a local and a remote replica that may differ
+     * @param suspectPartitions partitions that serve no reads until repaired
+     * @param damagedRecords known corrupt records that have not been restored
+     * @param repairedUpToSeconds age of the oldest watermark; 0 while any partition has none
+     * @param scrubPartitionsLeft partitions remaining in the running scrub
+     * @param tombstones keys that have only tombstones or expiring versions
      */
     record RepairState(
             long oldestHintSeconds,
@@ -86,24 +86,28 @@ public interface NodeGauges {
             long tombstones) {}
 
     /**
-     * @param outOfStep nothing is coordinated here, for the clock differs too much from the majority's
-     * @param offsetMillis largest difference to a peer
-     * @param framesRefused since start, for coming from the future
+     * @param outOfStep true if clock skew against the majority stops this node from coordinating requests
+     * @param offsetMillis largest clock offset to a peer
+     * @param framesRefused peer frames rejected since startup because their timestamp was too far ahead
      */
     record ClockState(boolean outOfStep, long offsetMillis, long framesRefused) {}
 
     /**
-     * The log and what compaction does with it.
+     * Log size and compaction totals.
      *
-     * @param liveRatio live of sealed bytes, 0..1
-     * @param rewrittenBytes appended again since start
-     * @param freedBytes of segments that were removed since start
+     * @param liveRatio live fraction of the bytes in sealed segments, 0..1
+     * @param rewrittenBytes bytes rewritten by compaction since startup
+     * @param freedBytes bytes of segments deleted since startup
      */
     record LogSpace(int segments, long bytes, double liveRatio, long rewrittenBytes, long freedBytes) {}
 
-    /** Writes kept for other stores. @param bytes that they take in the log */
+    /**
+     * Hints stored for other stores.
+     *
+     * @param bytes log space used by the hints
+     */
     record HintSpace(long hints, long bytes) {}
 
-    /** @param full writes are refused for lack of space */
+    /** @param full true if writes are rejected for lack of space */
     record DiskSpace(long freeBytes, long totalBytes, boolean full) {}
 }

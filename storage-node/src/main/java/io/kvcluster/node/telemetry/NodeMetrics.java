@@ -9,7 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** All metrics of one node, in a registry of its own: several nodes may live in one process. */
+/** The metrics of one node. Each node has its own registry, because several nodes can run in one process. */
 public final class NodeMetrics {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final ExpositionFormats formats = ExpositionFormats.init();
@@ -18,11 +18,11 @@ public final class NodeMetrics {
     private final RepairMetrics repair = new RepairMetrics(registry);
     private final LogMetrics log = new LogMetrics(registry);
 
-    /** JVM and process metrics are of the whole process. */
+    /** JVM and process metrics cover the whole process. */
     public NodeMetrics(String cluster, String node, String version) {
         Info.builder()
                 .name("kvstore_node_info")
-                .help("Who this is")
+                .help("Cluster name, node name and software version")
                 .labelNames("cluster", "node", "version")
                 .register(registry)
                 .setLabelValues(cluster, node, version);
@@ -45,19 +45,19 @@ public final class NodeMetrics {
         return log;
     }
 
-    /** Once, when the rooms that it reads exist. Until then a scrape shows the rest. */
+    /** Registers the gauges. Call once, after their components exist; earlier scrapes return only the other metrics. */
     public void observe(NodeGauges gauges) {
         GaugeMetrics.register(gauges, registry);
     }
 
-    /** @param accept the scraper's Accept header; OpenMetrics when it asks for it, else Prometheus text */
+    /** @param accept the Accept header, which can select OpenMetrics instead of the Prometheus text format */
     public Page render(String accept) {
         ExpositionFormatWriter writer = formats.findWriter(accept);
         ByteArrayOutputStream out = new ByteArrayOutputStream(64 * 1024);
         try {
             writer.write(out, registry.scrape());
         } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory does not fail", e);
+            throw new UncheckedIOException("failed to render metrics", e);
         }
         return new Page(writer.getContentType(), out.toByteArray());
     }

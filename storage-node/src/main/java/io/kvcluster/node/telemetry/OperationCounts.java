@@ -9,7 +9,7 @@ import io.kvcluster.node.replica.ReplicaEvents;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What operations and replicas do, counted, and traced when something keeps traces. Any thread. */
+/** Records coordinator and replica events as metrics and, if tracing is enabled, as spans. Thread-safe. */
 public final class OperationCounts implements OperationEvents, ReplicaEvents {
     private final NodeMetrics metrics;
     private final Tracing tracing;
@@ -22,7 +22,7 @@ public final class OperationCounts implements OperationEvents, ReplicaEvents {
         this.traced = tracing.on();
     }
 
-    /** Operations and peers' requests refused since start because a loop was full. */
+    /** Counts client operations and peer requests rejected since startup because an event loop was full. */
     public long overloads() {
         return overloads.sum();
     }

@@ -11,9 +11,12 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Locale;
 
-/** Client operations by level, kind and end. Any thread; a few additions, no look-up, no allocation. */
+/**
+ * Client operation metrics by consistency level, type and outcome. Thread-safe; recording needs no lookup or
+ * allocation.
+ */
 public final class OperationMetrics {
-    /** Label {@code outcome}. */
+    /** Values of the {@code outcome} label. */
     private enum End {
         OK,
         NOT_FOUND,
@@ -22,7 +25,7 @@ public final class OperationMetrics {
         UNKNOWN
     }
 
-    /** From an in-memory read to the default deadline, three to a decade. */
+    /** Three buckets per decade, covering an in-memory read up to the default deadline. */
     private static final double[] SECONDS = {
         0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
     };
@@ -50,7 +53,7 @@ public final class OperationMetrics {
                 .register(registry);
         Counter failures = Counter.builder()
                 .name("kvstore_quorum_failures_total")
-                .help("Operations for which too few replicas answered")
+                .help("Operations that failed because too few replicas responded")
                 .labelNames("operation")
                 .withoutExemplars()
                 .register(registry);
@@ -71,7 +74,7 @@ public final class OperationMetrics {
         }
     }
 
-    /** @param nanos from the start of coordination to the outcome */
+    /** @param nanos time from the start of coordination to the outcome */
     public void finished(ConsistencyLevel level, Kind operation, Outcome outcome, long nanos) {
         ends[level.ordinal()][operation.ordinal()][end(outcome).ordinal()].inc();
         durations[level.ordinal()][operation.ordinal()].observe(nanos * SECONDS_PER_NANO);

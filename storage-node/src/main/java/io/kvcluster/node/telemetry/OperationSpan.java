@@ -9,7 +9,7 @@ import io.opentelemetry.api.trace.StatusCode;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The span of one operation. One thread at a time. docs/tracing.md lists what it has. */
+/** The span of one operation. Not thread-safe. docs/guides/monitoring.md lists its attributes and events. */
 public final class OperationSpan {
     private static final AttributeKey<String> REPLICA = AttributeKey.stringKey("kvcluster.replica");
     private static final AttributeKey<String> STEP = AttributeKey.stringKey("kvcluster.step");
@@ -26,7 +26,7 @@ public final class OperationSpan {
         this.context = Tracing.context(span.getSpanContext());
     }
 
-    /** What messages to peers carry; empty when the span is not kept. */
+    /** Returns the trace context for peer messages; empty if the span is not sampled. */
     public byte[] context() {
         return context;
     }

@@ -2,7 +2,7 @@ package io.kvcluster.node.telemetry;
 
 import io.kvcluster.node.repair.RepairEvents;
 
-/** What repair does, counted. */
+/** Records repair events as metrics. */
 public final class RepairCounts implements RepairEvents {
     private final RepairMetrics metrics;
     private final ReplicationMetrics violations;

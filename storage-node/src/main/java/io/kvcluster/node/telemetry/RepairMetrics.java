@@ -6,9 +6,9 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Locale;
 
-/** What makes replicas equal again. Any thread; additions only. */
+/** Metrics of anti-entropy repair, hinted handoff and scrubs. Thread-safe. */
 public final class RepairMetrics {
-    /** What became of a hint. */
+    /** Values of the {@code event} label of the hint counter. */
     public enum Hint {
         STORED,
         REPLAYED,
@@ -26,27 +26,33 @@ public final class RepairMetrics {
     private final Counter scrubbedBytes;
 
     RepairMetrics(PrometheusRegistry registry) {
-        Counter ofHints =
-                counter(registry, "kvstore_hint_events_total", "Writes kept for stores that missed them", "event");
+        Counter ofHints = counter(
+                registry, "kvstore_hint_events_total", "Hints stored, replayed or dropped by hinted handoff", "event");
         for (Hint hint : Hint.values()) {
             hints[hint.ordinal()] = ofHints.labelValues(hint.name().toLowerCase(Locale.ROOT));
         }
-        Counter ofExchanges =
-                counter(registry, "kvstore_exchanges_total", "Exchanges that this node drove, by their end", "result");
+        Counter ofExchanges = counter(
+                registry,
+                "kvstore_exchanges_total",
+                "Anti-entropy repair sessions initiated by this node, by result",
+                "result");
         for (ExchangeEnd end : ExchangeEnd.values()) {
             exchanges[end.ordinal()] = ofExchanges.labelValues(end.name().toLowerCase(Locale.ROOT));
         }
-        keys = counter(registry, "kvstore_repaired_keys_total", "Keys given or taken by exchanges");
-        bytes = counter(registry, "kvstore_repair_bytes_total", "Bytes of exchanges and hints, sent or received");
-        tombstones = counter(registry, "kvstore_tombstones_collected_total", "Keys forgotten that were deleted");
+        keys = counter(registry, "kvstore_repaired_keys_total", "Keys sent or received by anti-entropy repair");
+        bytes = counter(
+                registry,
+                "kvstore_repair_bytes_total",
+                "Bytes sent or received by anti-entropy repair and hint replay");
+        tombstones = counter(
+                registry, "kvstore_tombstones_collected_total", "Deleted keys whose tombstones were garbage-collected");
         losses = counter(
                 registry,
                 "kvstore_possible_losses_total",
-                "Suspicions that ended without enough witnesses, and damaged records that no other replica held");
-        corrupt = counter(registry, "kvstore_corrupt_records_repaired_total", "Damaged records written again");
-        scrubbedRecords =
-                counter(registry, "kvstore_scrubbed_records_total", "Records read back from the disk by scrubs");
-        scrubbedBytes = counter(registry, "kvstore_scrubbed_bytes_total", "Bytes read back from the disk by scrubs");
+                "Possible data losses: suspect replicas repaired from too few peers, and corrupt records that no other replica held");
+        corrupt = counter(registry, "kvstore_corrupt_records_repaired_total", "Corrupt records restored by repair");
+        scrubbedRecords = counter(registry, "kvstore_scrubbed_records_total", "Records verified on disk by scrubs");
+        scrubbedBytes = counter(registry, "kvstore_scrubbed_bytes_total", "Bytes verified on disk by scrubs");
     }
 
     private static Counter counter(PrometheusRegistry registry, String name, String help, String... labels) {
@@ -91,7 +97,6 @@ public final class RepairMetrics {
         scrubbedBytes.inc(read);
     }
 
-    /** What became of hints, exchanges and records so far. */
     public Totals totals() {
         return new Totals(
                 of(hints[Hint.REPLAYED.ordinal()]),
@@ -107,7 +112,7 @@ public final class RepairMetrics {
         return (long) counter.get();
     }
 
-    /** Since the process started. */
+    /** Counter values since process start. */
     public record Totals(
             long hintsReplayed,
             long exchangesEqual,

@@ -5,7 +5,7 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 
-/** What happens among the replicas of a key. Any thread; additions only. */
+/** Metrics of read repair, conflicts and consistency violations. Thread-safe. */
 public final class ReplicationMetrics {
     private static final List<String> RESOLVER_FAILURES = List.of("missing", "threw", "too_large", "too_slow", "busy");
 
@@ -21,12 +21,12 @@ public final class ReplicationMetrics {
     ReplicationMetrics(PrometheusRegistry registry) {
         readRepairs = Counter.builder()
                 .name("kvstore_read_repair_total")
-                .help("Replicas that a read brought up to date")
+                .help("Replicas updated by read repair")
                 .withoutExemplars()
                 .register(registry);
         Counter conflicts = Counter.builder()
                 .name("kvstore_conflicts_total")
-                .help("Concurrent values of one key, by what became of them")
+                .help("Concurrent values of a key, by conflict resolution result")
                 .labelNames("resolution")
                 .withoutExemplars()
                 .register(registry);
@@ -35,7 +35,7 @@ public final class ReplicationMetrics {
         resolved = conflicts.labelValues("resolved");
         resolverFailures = Counter.builder()
                 .name("kvstore_resolver_failures_total")
-                .help("Times that the resolver of a user gave no result and the values stayed side by side")
+                .help("Custom resolver calls that failed, leaving the values as siblings")
                 .labelNames("reason")
                 .withoutExemplars()
                 .register(registry);
@@ -52,7 +52,7 @@ public final class ReplicationMetrics {
                 .register(registry);
         Counter broken = Counter.builder()
                 .name("kvstore_consistency_violations_total")
-                .help("What must never happen")
+                .help("Consistency violations detected by this node, by kind")
                 .labelNames("kind")
                 .withoutExemplars()
                 .register(registry);
@@ -61,7 +61,7 @@ public final class ReplicationMetrics {
         }
     }
 
-    /** A read made so many replicas hold what they lacked. */
+    /** Counts replicas updated by read repair. */
     public void readRepaired(int replicas) {
         readRepairs.inc(replicas);
     }
@@ -70,17 +70,17 @@ public final class ReplicationMetrics {
         discardedWrites.inc();
     }
 
-    /** The last writer won over so many concurrent values. */
+    /** Counts concurrent values discarded by last-writer-wins. */
     public void conflictDiscarded(int siblings) {
         discarded.inc(siblings);
     }
 
-    /** So many concurrent values were kept as siblings. */
+    /** Counts concurrent values kept as siblings. */
     public void conflictKept(int siblings) {
         kept.inc(siblings);
     }
 
-    /** A user's resolver made one of so many concurrent values. */
+    /** Counts concurrent values merged by a custom resolver. */
     public void conflictResolved(int values) {
         resolved.inc(values);
     }

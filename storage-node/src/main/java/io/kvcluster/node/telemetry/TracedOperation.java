@@ -8,7 +8,7 @@ import io.kvcluster.node.coordinator.OperationTrace;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the span of an operation what becomes of it. */
+/** Adapts {@link OperationSpan} to the coordinator's {@link OperationTrace}. */
 final class TracedOperation implements OperationTrace {
     private final OperationSpan span;
     private final ByteString context;

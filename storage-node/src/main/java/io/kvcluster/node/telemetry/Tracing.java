@@ -16,8 +16,8 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /**
- * Spans of operations and of peers' requests. What stands behind the API (the Java agent, when an endpoint is given) samples
- * and exports; without it all of this is off, and one boolean says so.
+ * Creates spans for client operations and peer requests. The OpenTelemetry Java agent samples and exports them if an
+ * endpoint is configured. Otherwise tracing is disabled, and callers check only one boolean.
  */
 public final class Tracing {
     private static final HexFormat HEX = HexFormat.of();
@@ -33,7 +33,7 @@ public final class Tracing {
     public Tracing(OpenTelemetry telemetry, String node) {
         this.tracer = telemetry.getTracer("io.kvcluster.node");
         this.node = node;
-        // Only something that keeps spans gives them names; a span that is never ended is never exported.
+        // Only a real tracer assigns valid span IDs. The probe span is never ended, so it is never exported.
         this.on = tracer.spanBuilder("probe")
                 .setNoParent()
                 .startSpan()
@@ -50,7 +50,7 @@ public final class Tracing {
         return on;
     }
 
-    /** Child of what the calling thread is in. */
+    /** Starts an operation span as a child of the calling thread's current span. */
     public OperationSpan begin(Kind operation, int partition, String requestId) {
         Span span = tracer.spanBuilder("kv " + operation.name().toLowerCase(Locale.ROOT))
                 .setAttribute("kvcluster.node", node)
@@ -62,14 +62,18 @@ public final class Tracing {
         return new OperationSpan(span);
     }
 
-    /** Runs the work as a part of a peer's operation. @param context as {@link #context} made it; another is ignored */
+    /**
+     * Runs the work in a peer's trace.
+     *
+     * @param context a context encoded by {@link #context}; any other value is ignored
+     */
     public void within(byte[] context, Runnable work) {
         try (Scope _ = parent(context).makeCurrent()) {
             work.run();
         }
     }
 
-    /** A replica's part of a peer's operation: begins now, ends when the result runs. */
+    /** Starts a span for this replica's part of a peer's operation. Running the returned task ends the span. */
     public Runnable served(byte[] context, String what) {
         Span span = tracer.spanBuilder("replica " + what)
                 .setParent(parent(context))
@@ -79,7 +83,7 @@ public final class Tracing {
         return span::end;
     }
 
-    /** Trace id, span id, flags: 25 bytes; none when the span is not kept. */
+    /** Encodes the trace ID, span ID and flags in 25 bytes. Returns an empty array if the span is not sampled. */
     static byte[] context(SpanContext context) {
         if (!context.isSampled()) {
             return new byte[0];

@@ -1,7 +1,10 @@
 /**
- * Metrics, spans and logging. Rooms count through small handles whose series are resolved once, so that an operation costs an addition
- * and no look-up; everything else is read from published snapshots by each scrape. {@code OperationCounts} and
- * {@code RepairCounts} hear the events of the rooms. docs/metrics.md lists every name, and a test holds it to that.
+ * Metrics, tracing and logging.
+ *
+ * <p>Counters resolve their label values once, so recording an event is an addition without a lookup. Gauges are read
+ * from published snapshots on each scrape. {@link io.kvcluster.node.telemetry.OperationCounts} and {@link
+ * io.kvcluster.node.telemetry.RepairCounts} implement the event listeners of the other packages. A test checks that
+ * docs/reference/metrics.md lists every metric.
  */
 @NullMarked
 package io.kvcluster.node.telemetry;

@@ -38,19 +38,19 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What clients ask of one node in a {@link TrainingRun}: mostly what a busy cluster is asked, and of everything else enough that its first
- * users do not wait. A method counts as hot after some thousand calls.
+ * The client workload for one node of a {@link TrainingRun}. It mostly resembles a busy cluster, and exercises the
+ * other paths enough to make their first use fast. A method needs a few thousand calls to be considered hot.
  */
 final class TrainingClient {
     private static final int TOGETHER = 16;
     private static final int CALLS = 100;
     private static final long PATIENCE_SECONDS = 60;
-    /** On a busy machine a build shall not wait for the last round. */
+    /** Time limit after which the remaining rounds are skipped, so that a busy machine does not delay the build. */
     private static final long LONGEST_SECONDS = 40;
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1024]);
 
-    /** Rounds of {@link #TOGETHER} operations at each level. */
+    /** The number of rounds per consistency level. A round has {@link #TOGETHER} operations. */
     private static final List<Part> PARTS = List.of(
             new Part(Consistency.QUORUM, 450),
             new Part(Consistency.EVENTUAL, 50),
@@ -67,14 +67,14 @@ final class TrainingClient {
     private final long end = clock.nanos() + TimeUnit.SECONDS.toNanos(LONGEST_SECONDS);
     private long lastId;
 
-    /** @param http scheme, host and port */
+    /** @param http the node's base URL */
     TrainingClient(String name, ManagedChannel channel, String http) {
         this.name = name;
         this.channel = channel;
         this.http = http;
     }
 
-    /** @throws IllegalStateException when an operation fails */
+    /** @throws IllegalStateException if an operation fails */
     void play() throws InterruptedException, IOException {
         var repair = RepairServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
@@ -87,7 +87,7 @@ final class TrainingClient {
         browse();
     }
 
-    /** As the client library does it: many operations in one message. */
+    /** Sends batched operations over a session, like the Java client. */
     private void talk(Part part) throws InterruptedException {
         Answers answers = new Answers(part.level);
         StreamObserver<SessionRequests> requests =
@@ -112,7 +112,7 @@ final class TrainingClient {
         return clock.nanos() - end > 0;
     }
 
-    /** Each value is read in the round after it was written; one key in sixteen goes in the end. */
+    /** Even rounds write keys. The next round deletes one in sixteen and reads the others. */
     private SessionRequest request(Consistency level, int round, int i) {
         ByteString key = key("session", round / 2 * TOGETHER + i);
         SessionRequest.Builder request = SessionRequest.newBuilder()
@@ -148,7 +148,7 @@ final class TrainingClient {
         return DeleteRequest.newBuilder().setKey(key).setConsistency(level).build();
     }
 
-    /** As other languages do it: a call for each operation, or for a batch. */
+    /** Sends unary and batch calls, like gRPC clients in other languages. */
     private void call() {
         var calls = KvServiceGrpc.newBlockingStub(channel);
         for (int i = 0; i == 0 || i < CALLS && !isLate(); i++) {
@@ -212,17 +212,19 @@ final class TrainingClient {
 
     private static void check(boolean good, Object answer) {
         if (!good) {
-            throw new IllegalStateException("answered: " + answer);
+            throw new IllegalStateException("unexpected response: " + answer);
         }
     }
 
-    /** Every request has to be served; one that a busy node refuses for a moment is sent again, as the client library does. */
+    /**
+     * Collects session responses. Every request must succeed; retryable failures are retried, as in the Java client.
+     */
     private static final class Answers implements StreamObserver<SessionAnswers> {
         private static final int MOST_REFUSALS = 2_000;
         private static final long PAUSE_MILLIS = 20;
 
         private final BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
-        /** Below quorum another replica may be asked, which does not hold the key yet. */
+        /** Below quorum, a read may reach a replica that does not have the key yet. */
         private final boolean mayMiss;
 
         private int refusals;
@@ -231,7 +233,11 @@ final class TrainingClient {
             mayMiss = level != Consistency.QUORUM && level != Consistency.ALL;
         }
 
-        /** Waits for so many answers. @return the ids of requests that are to be sent again */
+        /**
+         * Waits for the given number of responses.
+         *
+         * @return the IDs of the requests to retry
+         */
         Set<Long> refused(int count) throws InterruptedException {
             Set<Long> refused = new HashSet<>();
             for (int i = 0; i < count; i++) {

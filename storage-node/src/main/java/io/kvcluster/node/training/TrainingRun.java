@@ -25,13 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the JVM learns the program from, once for each build: a node of its own process works with two others that live in this one, under
- * clients of every kind, and stops. Run with {@code -XX:AOTCacheOutput}, that process leaves its classes loaded and linked, and the profiles of
- * its methods (JEP 483 and 515): later starts compile the right ones at once, and once. Nothing but a node runs there, or the profiles would
- * tell of clients' calls too.
+ * Trains the AOT cache. It starts one node in a child process and two in this process, runs every kind of client
+ * against them, and shuts them down. With {@code -XX:AOTCacheOutput}, the child saves its loaded and linked classes and
+ * its method profiles (JEP 483 and 515), so later starts compile hot methods immediately and only once. The child runs
+ * only a node, to keep client code out of the profiles.
  *
- * <p>Arguments: an empty folder for the data, the first three numbers of the loopback addresses to use, such as 127.1.1, and the command that
- * starts the node, which is told the rest by its environment. Exit code 0 only when each operation was served and the node ended.
+ * <p>Arguments: an empty data directory, the first three octets of the loopback addresses (such as 127.1.1), and the
+ * command that starts the node. The node is configured through environment variables. The exit code is 0 only if every
+ * operation succeeded and the node exited.
  */
 public final class TrainingRun implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TrainingRun.class);
@@ -40,19 +41,23 @@ public final class TrainingRun implements AutoCloseable {
     private static final int CLIENT_PORT = 50051;
     private static final int PEER_PORT = 50052;
     private static final int HTTP_PORT = 8080;
-    /** The JVM writes what it learned as it ends, which takes longer than the node does. */
+    /** The JVM writes the AOT cache on exit, which takes longer than the node's shutdown. */
     private static final int END_SECONDS = 150;
 
     private static final int START_SECONDS = 60;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
-    /** Each ends a node of this process. */
+    /** Shutdown actions of the in-process nodes. */
     private final List<Runnable> partners = new ArrayList<>();
 
     private final Process student;
 
-    /** A node of the run. @param host its address, at which it has all its ports */
+    /**
+     * A node in the training cluster.
+     *
+     * @param host the address to which all its ports are bound
+     */
     private record Member(String name, String host, Map<String, String> environment) {}
 
     private TrainingRun(Path folder, String addresses, List<String> command) throws Exception {
@@ -100,10 +105,10 @@ public final class TrainingRun implements AutoCloseable {
         } catch (Exception e) {
             LOG.error("event=training-failed", e);
         }
-        System.exit(code); // threads of a node that did not start may be left
+        System.exit(code); // a node that failed to start may have left threads running
     }
 
-    /** The operator's part: the first ring. */
+    /** Acts as the operator: pushes the first ring and waits until all nodes are serving. */
     private void joinThem() throws InterruptedException, IOException {
         List<NodeAdminServiceGrpc.NodeAdminServiceBlockingStub> admins = new ArrayList<>();
         List<RingChange.NewMember> stores = new ArrayList<>();
@@ -129,7 +134,7 @@ public final class TrainingRun implements AutoCloseable {
         RingChange.Result first = RingChange.first(new RingChange.First(
                 "training", "11111111-1111-4111-8111-111111111111", stores, 3, 2, 2, 64, defaults));
         if (!(first instanceof RingChange.Made made)) {
-            throw new IllegalStateException("no ring: " + first);
+            throw new IllegalStateException("failed to create the first ring: " + first);
         }
         push.setRing(made.ring().table());
         for (var admin : admins) {
@@ -138,16 +143,16 @@ public final class TrainingRun implements AutoCloseable {
         for (var admin : admins) {
             Iterator<NodeStatus> statuses = statuses(admin);
             while (!isJoined(statuses.next())) {
-                // the next one comes by itself
+                // next() blocks until the next status report
             }
         }
     }
 
-    /** Waits for the process to listen. */
+    /** Waits until the node is listening, and returns its first status. */
     private NodeStatus firstStatus(NodeAdminServiceGrpc.NodeAdminServiceBlockingStub admin)
             throws InterruptedException, IOException {
         if (student.waitFor(0, TimeUnit.MILLISECONDS)) {
-            throw new IOException("the node ended with " + student.exitValue());
+            throw new IOException("the node exited with code " + student.exitValue());
         }
         return statuses(admin).next();
     }
@@ -164,7 +169,7 @@ public final class TrainingRun implements AutoCloseable {
                 && status.getPeersList().stream().allMatch(peer -> peer.getUp());
     }
 
-    /** Clients of all nodes at once: the one that learns coordinates, and is a replica of what others coordinate. */
+    /** Runs clients against all nodes concurrently, so that the trained node acts as both coordinator and replica. */
     private void play() throws Exception {
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> all = new ArrayList<>();
@@ -182,7 +187,9 @@ public final class TrainingRun implements AutoCloseable {
         }
     }
 
-    /** In order, so that the JVM writes what it learned; the partners are not needed meanwhile. */
+    /**
+     * Stops the trained node gracefully, so that its JVM writes the AOT cache. The other nodes stop in the meantime.
+     */
     private boolean end() throws InterruptedException {
         student.toHandle().destroy();
         stopPartners();

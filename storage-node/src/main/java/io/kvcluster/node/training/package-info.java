@@ -1,6 +1,6 @@
 /**
- * A program that lets a node work before it is shipped, so that the JVM keeps the classes that it loaded and the profiles of its methods
- * (JEP 483 and 515). Run once for each build; no node needs it.
+ * A build-time workload that trains the JVM's AOT cache with loaded classes and method profiles (JEP 483 and 515). It
+ * runs once per build, and nodes do not depend on it.
  */
 @NullMarked
 package io.kvcluster.node.training;

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Outcomes to responses and back. {@code callerEpoch} is the epoch of the caller's ring, 0 for none: the answer names the
- * coordinator's only when the caller's is older. A read whose siblings are all deletes is "not found", with its context.
+ * Converts between outcomes and protobuf responses.
+ *
+ * <p>{@code callerEpoch} is the caller's ring epoch, or 0 for none. A response includes the coordinator's epoch only if
+ * it is newer. A read whose siblings are all tombstones is encoded as NOT_FOUND, with its context.
  */
 public final class Answers {
-    /** The message of every answer without a value. */
+    /** The message of every NOT_FOUND response. */
     public static final String NOT_FOUND_MESSAGE = "the key has no value";
 
     private Answers() {}
@@ -30,7 +32,10 @@ public final class Answers {
                 .build();
     }
 
-    /** The live sibling of the greatest dot: the value that an answer shows first; empty when the key is not there. */
+    /**
+     * Returns the live sibling with the greatest dot, which is the response's main value; empty if the key has no
+     * value.
+     */
     public static Optional<Outcome.Version> shown(Outcome.Read read) {
         for (Outcome.Version sibling : read.siblings()) {
             if (!sibling.deleted()) {
@@ -40,7 +45,7 @@ public final class Answers {
         return Optional.empty();
     }
 
-    /** Of a read that {@link #shown shows} something. */
+    /** Encodes a read that found a value; see {@link #shown}. */
     public static GetResponse encode(Outcome.Read read, Outcome.Version shown, long callerEpoch) {
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setValue(value(shown))
@@ -54,7 +59,7 @@ public final class Answers {
         return response.build();
     }
 
-    /** Of a read that found nothing. */
+    /** Encodes a read that found no value. */
     public static Failure notFound(Outcome.Read read, long callerEpoch) {
         return Failure.newBuilder()
                 .setReason(Reasons.encode(Reason.NOT_FOUND))
@@ -152,7 +157,7 @@ public final class Answers {
         return UnsafeByteOperations.unsafeWrap(version.holder(), version.start(), version.bytes());
     }
 
-    /** Outcomes are not to be changed, so their arrays need no copy. */
+    /** Outcomes are immutable, so their arrays are not copied. */
     private static ByteString wrap(byte[] bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes);
     }

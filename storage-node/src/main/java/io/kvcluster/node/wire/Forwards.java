@@ -8,7 +8,8 @@ import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.ForwardRequest;
 
 /**
- * A client's operation handed to a replica to coordinate, and its answer on the way back. The deadline travels in the head of the message.
+ * Encodes and decodes client operations that are forwarded to a replica, and their responses. The deadline is in the
+ * peer message header.
  */
 public final class Forwards {
     private Forwards() {}
@@ -23,7 +24,7 @@ public final class Forwards {
         };
     }
 
-    /** The command, to be served by the leader of its key's partition, whatever its level is. */
+    /** Encodes a command for the Raft leader of its partition, regardless of its consistency level. */
     public static ForwardRequest toLeader(Command command) {
         ForwardRequest.Builder forward = encode(command).toBuilder();
         switch (command) {
@@ -35,11 +36,11 @@ public final class Forwards {
     }
 
     /**
-     * The command, marked forwarded. A peer that speaks another version may break a rule of this one: its request is refused
-     * like a client's, see {@link #refusal}.
+     * Decodes a command and marks it as forwarded. It is validated like a client request, because the peer may run a
+     * release with different rules; see {@link #refusal}.
      *
-     * @param deadlineNanos of the environment's monotonic clock
-     * @throws RefusedException when the operation breaks a rule
+     * @param deadlineNanos deadline on the environment's monotonic clock
+     * @throws RefusedException if the operation is invalid
      */
     public static Command decode(ForwardRequest forward, long deadlineNanos) {
         return switch (forward.getOperationCase()) {
@@ -52,12 +53,12 @@ public final class Forwards {
                                 "operation",
                                 "",
                                 "get, put or delete",
-                                "a forwarded request names no operation that this node knows (get, put, delete)")
+                                "the forwarded request has no supported operation; it must be get, put or delete")
                         .refused();
         };
     }
 
-    /** The outcome for the forwarding node when {@link #decode(ForwardRequest, long)} refused. */
+    /** Returns the outcome for a request that {@link #decode(ForwardRequest, long)} rejected. */
     public static Outcome refusal(RefusedException refused) {
         return new Outcome.NotApplied(
                 refused.refusal().reason(), false, refused.refusal().message());
@@ -80,7 +81,9 @@ public final class Forwards {
         };
     }
 
-    /** An answer of a kind that this node does not know says nothing about what happened: Unknown. */
+    /**
+     * Decodes a response. An unrecognized type yields an unknown outcome, because the operation may have been applied.
+     */
     public static Outcome decode(ForwardAnswer answer) {
         return switch (answer.getOutcomeCase()) {
             case GOT -> Answers.decode(answer.getGot());
@@ -88,7 +91,7 @@ public final class Forwards {
             case FAILURE -> Answers.decode(answer.getFailure());
             case OUTCOME_NOT_SET ->
                 new Outcome.Unknown(
-                        Reason.INTERNAL, "the coordinator's answer was of a kind that this node does not know");
+                        Reason.INTERNAL, "the coordinator sent a response type that this node does not support");
         };
     }
 }

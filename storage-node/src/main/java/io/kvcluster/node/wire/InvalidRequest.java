@@ -3,22 +3,22 @@ package io.kvcluster.node.wire;
 import io.kvcluster.node.command.Reason;
 
 /**
- * Why a request was turned away before anything was done.
+ * Describes a request that was rejected before execution.
  *
- * @param field the part of the request that is wrong, as the client spells it; empty when the whole is
- * @param value what was given, shortened to {@link #VALUE_CHARACTERS}; empty when absent
- * @param limit the rule that it breaks: a bound, a form, or the values that are known; empty when there is none to name
- * @param message one sentence for people, that names all three
+ * @param field the invalid field, as the client spells it; empty if the error concerns the whole request
+ * @param value the received value, truncated to {@link #VALUE_CHARACTERS}; empty if absent
+ * @param limit the violated rule, such as a range, a format or the allowed values; may be empty
+ * @param message a human-readable sentence that names the field, the value and the rule
  */
 public record InvalidRequest(Reason reason, String field, String value, String limit, String message) {
-    /** Longer values are cut: errors travel in headers, and a client knows what it sent. */
+    /** Longer values are truncated, because gRPC sends errors in headers. */
     public static final int VALUE_CHARACTERS = 64;
 
     public InvalidRequest {
         value = shorten(value);
     }
 
-    /** Printable and short: control characters as '?', the middle of long text left out. */
+    /** Makes client input safe to print: replaces control characters with '?' and truncates long text. */
     public static String shorten(String text) {
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < text.length() && out.length() < VALUE_CHARACTERS; i++) {
@@ -28,7 +28,10 @@ public record InvalidRequest(Reason reason, String field, String value, String l
         return text.length() > VALUE_CHARACTERS ? out.substring(0, VALUE_CHARACTERS - 3) + "..." : out.toString();
     }
 
-    /** False for characters that end a line, move a terminal's cursor or turn the reading order: with them a client could forge lines of the log. */
+    /**
+     * Returns false for line breaks, terminal controls and bidirectional overrides, which could be used to forge log
+     * lines.
+     */
     private static boolean isShown(char c) {
         return c != '�'
                 && switch (Character.getType(c)) {
@@ -41,7 +44,7 @@ public record InvalidRequest(Reason reason, String field, String value, String l
                 };
     }
 
-    /** The exception to throw; this form reads better at the place of the check. */
+    /** Wraps this error in an exception. */
     public RefusedException refused() {
         return new RefusedException(this);
     }

@@ -6,11 +6,15 @@ import io.kvcluster.proto.kv.Consistency;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Consistency levels: the wire's numbers and names, and ours. */
+/** Converts consistency levels to and from their protobuf values and names. */
 public final class Levels {
     private Levels() {}
 
-    /** Null for unspecified, which means the ring's default. @throws RefusedException for a number that is no level */
+    /**
+     * Returns the level, or null if it is unspecified and the ring's default applies.
+     *
+     * @throws RefusedException if the number is not a known level
+     */
     public static @Nullable ConsistencyLevel decode(Consistency wire, int number) {
         if (wire == Consistency.UNRECOGNIZED) {
             throw unknown(Integer.toString(number));
@@ -18,7 +22,7 @@ public final class Levels {
         return known(wire);
     }
 
-    /** The level that an answer names. A peer that names none which is known here is newer, and the name is only shown. */
+    /** Decodes the level in a response. It is informational, so an unknown level from a newer peer maps to EVENTUAL. */
     static ConsistencyLevel served(Consistency wire) {
         ConsistencyLevel level = known(wire);
         return level == null ? ConsistencyLevel.EVENTUAL : level;
@@ -48,12 +52,16 @@ public final class Levels {
         };
     }
 
-    /** As in URLs, JSON and metrics: lower case. */
+    /** Returns the lower-case name used in URLs, JSON and metrics. */
     public static String name(ConsistencyLevel level) {
         return level.name().toLowerCase(Locale.ROOT);
     }
 
-    /** The inverse of {@link #name}, in any case. @throws RefusedException for a name that is no level */
+    /**
+     * The case-insensitive inverse of {@link #name}.
+     *
+     * @throws RefusedException if the name is not a known level
+     */
     public static ConsistencyLevel parse(String name) {
         for (ConsistencyLevel level : ConsistencyLevel.values()) {
             if (level.name().equalsIgnoreCase(name)) {
@@ -69,7 +77,7 @@ public final class Levels {
                         "consistency",
                         given,
                         RequestRules.LEVELS,
-                        "consistency '" + InvalidRequest.shorten(given) + "' is no level; the levels are "
+                        "consistency '" + InvalidRequest.shorten(given) + "' is invalid; it must be one of "
                                 + RequestRules.LEVELS)
                 .refused();
     }

@@ -2,7 +2,7 @@ package io.kvcluster.node.wire;
 
 import io.kvcluster.node.command.Reason;
 
-/** Reasons: the wire's enum and ours have the same names (a test holds them together). */
+/** Converts reason codes to and from protobuf by name. A test keeps the two enums in sync. */
 public final class Reasons {
     private Reasons() {}
 
@@ -10,7 +10,7 @@ public final class Reasons {
         return io.kvcluster.proto.kv.Reason.valueOf(reason.name());
     }
 
-    /** A reason that a newer node made up is INTERNAL to this one; the message still says what it was. */
+    /** Maps an unknown reason from a newer node to INTERNAL. The error message still describes the cause. */
     public static Reason decode(io.kvcluster.proto.kv.Reason reason) {
         return switch (reason) {
             case UNRECOGNIZED, REASON_UNSPECIFIED -> Reason.INTERNAL;

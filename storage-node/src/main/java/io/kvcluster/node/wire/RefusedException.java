@@ -1,6 +1,9 @@
 package io.kvcluster.node.wire;
 
-/** Carries a {@link InvalidRequest} out of nested decoding to the edge that answers the client. No stack trace: it is an answer, no bug. */
+/**
+ * Propagates an {@link InvalidRequest} from a decoder to the transport layer. It is an expected error, so it has no
+ * stack trace.
+ */
 public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -7,15 +7,12 @@ import io.kvcluster.node.command.Reason;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/**
- * The limits of a request, one function each; whatever way a request came in, it passes here. Each throws
- * {@link RefusedException}.
- */
+/** Request validation shared by all transports. Each check throws {@link RefusedException} on failure. */
 public final class RequestRules {
-    /** Ten years. */
+    /** Maximum TTL: ten years. */
     public static final long TTL_MILLIS = 315_360_000_000L;
 
-    /** The names of all levels, for refusals. */
+    /** The names of all consistency levels, for error messages. */
     public static final String LEVELS =
             Arrays.stream(ConsistencyLevel.values()).map(Levels::name).collect(Collectors.joining(", "));
 
@@ -25,7 +22,7 @@ public final class RequestRules {
         return key("key", bytes);
     }
 
-    /** @param field how the client calls it, e.g. {@code operations[3].key} */
+    /** @param field the field name for error messages, such as {@code operations[3].key} */
     public static Key key(String field, byte[] bytes) {
         if (bytes.length == 0) {
             throw refusal(
@@ -33,7 +30,7 @@ public final class RequestRules {
                     field,
                     "",
                     "1.." + Limits.KEY_BYTES + " bytes",
-                    field + " is empty; a key has 1.." + Limits.KEY_BYTES + " bytes");
+                    field + " is empty; a key must have 1.." + Limits.KEY_BYTES + " bytes");
         }
         if (bytes.length > Limits.KEY_BYTES) {
             throw tooMany(Reason.KEY_TOO_LARGE, field, bytes.length, "bytes", Limits.KEY_BYTES);
@@ -41,7 +38,7 @@ public final class RequestRules {
         return Key.of(bytes);
     }
 
-    /** @param limit 0 for as many as there may be */
+    /** @param limit the requested page size; 0 selects the maximum */
     public static int keysPerPage(String field, long limit) {
         if (limit < 0 || limit > Limits.KEYS_PER_PAGE) {
             throw refusal(
@@ -54,12 +51,16 @@ public final class RequestRules {
         return limit == 0 ? Limits.KEYS_PER_PAGE : (int) limit;
     }
 
-    /** The beginning of keys, perhaps empty. @param field how the client calls it */
+    /**
+     * Validates a key prefix, which may be empty.
+     *
+     * @param field the field name for error messages
+     */
     public static byte[] prefix(String field, byte[] bytes) {
         return bytes.length == 0 ? bytes : key(field, bytes).bytes();
     }
 
-    /** Whether the node has such a partition is for the coordinator to judge. */
+    /** Checks only the numeric range. The coordinator checks that the partition exists. */
     public static int partition(String field, long partition) {
         if (partition < 0 || partition > Integer.MAX_VALUE) {
             throw refusal(
@@ -79,12 +80,12 @@ public final class RequestRules {
         return bytes;
     }
 
-    /** @param length bytes, known without holding them */
+    /** @param length the size in bytes, which may be known before the value is read */
     public static RefusedException valueTooLarge(String field, long length) {
         return tooMany(Reason.VALUE_TOO_LARGE, field, length, "bytes", Limits.VALUE_BYTES);
     }
 
-    /** Form and size only; whether the token belongs to this key is the coordinator's to judge. */
+    /** Checks only the size. The coordinator checks that the token belongs to the key. */
     public static byte[] contextToken(String field, byte[] token) {
         if (token.length > Limits.CONTEXT_TOKEN_BYTES) {
             throw tooMany(Reason.INVALID_CONTEXT, field, token.length, "bytes", Limits.CONTEXT_TOKEN_BYTES);
@@ -92,7 +93,7 @@ public final class RequestRules {
         return token;
     }
 
-    /** Printable ASCII, for it goes to logs as it is. */
+    /** A request ID must be printable ASCII, because it is logged verbatim. */
     public static String requestId(String field, String id) {
         if (id.length() > Limits.REQUEST_ID_CHARACTERS) {
             throw tooMany(Reason.INVALID_REQUEST_ID, field, id.length(), "characters", Limits.REQUEST_ID_CHARACTERS);
@@ -102,13 +103,13 @@ public final class RequestRules {
                     Reason.INVALID_REQUEST_ID,
                     field,
                     id,
-                    "printable ASCII without blanks",
-                    field + " '" + InvalidRequest.shorten(id) + "' must be printable ASCII without blanks");
+                    "printable ASCII without spaces",
+                    field + " '" + InvalidRequest.shorten(id) + "' must be printable ASCII without spaces");
         }
         return id;
     }
 
-    /** With each request: a stream costs more than all other checks. */
+    /** Runs for every request. A stream here would cost more than all other checks combined. */
     private static boolean isPrintable(String id) {
         for (int i = 0; i < id.length(); i++) {
             if (id.charAt(i) <= 0x20 || id.charAt(i) >= 0x7f) {
@@ -118,7 +119,6 @@ public final class RequestRules {
         return true;
     }
 
-    /** Any number of operations but 1 to the limit is refused. */
     public static void batchOperations(int count) {
         if (count == 0) {
             throw refusal(
@@ -126,21 +126,21 @@ public final class RequestRules {
                     "operations",
                     "0",
                     "1.." + Limits.BATCH_OPERATIONS,
-                    "operations is empty; a batch has 1.." + Limits.BATCH_OPERATIONS + " operations");
+                    "operations is empty; a batch must have 1.." + Limits.BATCH_OPERATIONS + " operations");
         }
         if (count > Limits.BATCH_OPERATIONS) {
             throw tooMany(Reason.BATCH_TOO_MANY_OPERATIONS, "operations", count, "operations", Limits.BATCH_OPERATIONS);
         }
     }
 
-    /** @param bytes keys, values and contexts together */
+    /** @param bytes total size of keys, values and contexts */
     public static void batchBytes(long bytes) {
         if (bytes > Limits.BATCH_BYTES) {
             throw tooMany(Reason.BATCH_TOO_LARGE, "operations", bytes, "bytes", Limits.BATCH_BYTES);
         }
     }
 
-    /** 0 means none. */
+    /** Validates a TTL; 0 means no expiry. */
     public static long ttlMillis(String field, long millis) {
         if (millis < 0 || millis > TTL_MILLIS) {
             String given = Long.toUnsignedString(millis);
@@ -149,12 +149,12 @@ public final class RequestRules {
                     field,
                     given,
                     "1.." + TTL_MILLIS + " ms",
-                    field + " is " + given + " ms; a time to live is 1.." + TTL_MILLIS + " ms (ten years)");
+                    field + " is " + given + " ms; a TTL must be 1.." + TTL_MILLIS + " ms (ten years)");
         }
         return millis;
     }
 
-    /** Refuses with "name is N unit, more than the limit of M unit". */
+    /** Creates the error "FIELD has N UNIT, more than the limit of M". */
     public static RefusedException tooMany(Reason reason, String field, long given, String unit, long limit) {
         return refusal(
                 reason,

@@ -18,14 +18,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Requests to commands, with all their rules checked, and back. Every decoder throws {@link RefusedException}. */
+/**
+ * Converts between protobuf requests and commands. Every decoder validates its input and may throw {@link
+ * RefusedException}.
+ */
 public final class Requests {
     private static final long LATEST_EXPIRY_MILLIS =
             Instant.parse("9999-12-31T23:59:59Z").toEpochMilli();
 
     private Requests() {}
 
-    /** @param deadlineNanos on the environment's monotonic clock */
+    /** @param deadlineNanos deadline on the environment's monotonic clock */
     public static Command.Get decode(GetRequest request, long deadlineNanos, boolean forwarded) {
         var key = RequestRules.key(request.getKey().toByteArray());
         var context = new RequestContext(
@@ -37,7 +40,7 @@ public final class Requests {
         return new Command.Get(key, context);
     }
 
-    /** @param deadlineNanos on the environment's monotonic clock */
+    /** @param deadlineNanos deadline on the environment's monotonic clock */
     public static Command.Put decode(PutRequest request, long deadlineNanos, boolean forwarded) {
         var key = RequestRules.key(request.getKey().toByteArray());
         var value = value("value", request.getValue());
@@ -69,7 +72,7 @@ public final class Requests {
         return millis;
     }
 
-    /** @param deadlineNanos on the environment's monotonic clock */
+    /** @param deadlineNanos deadline on the environment's monotonic clock */
     public static Command.Delete decode(DeleteRequest request, long deadlineNanos, boolean forwarded) {
         var key = RequestRules.key(request.getKey().toByteArray());
         var token = contextToken("context", request.getContext());
@@ -83,7 +86,7 @@ public final class Requests {
         return new Command.Delete(key, token, context);
     }
 
-    /** The operations in order; one that breaks a rule refuses the whole batch, and names which it is. */
+    /** Decodes the operations in order. One invalid operation rejects the whole batch, and the error identifies it. */
     public static List<Command> decode(BatchRequest request, long deadlineNanos) {
         RequestRules.batchOperations(request.getOperationsCount());
         var context = new RequestContext(
@@ -111,8 +114,8 @@ public final class Requests {
                             Reason.INVALID_IF_VERSION,
                             "if_exists",
                             "true",
-                            "absent beside if_version",
-                            "if_version and if_exists are both given; a write has one condition")
+                            "unset when if_version is set",
+                            "if_version and if_exists are both set; a write can have only one condition")
                     .refused();
         }
         if (hasIfVersion) {
@@ -195,7 +198,7 @@ public final class Requests {
                                 "operations[" + index + "]",
                                 "",
                                 "get, put or delete",
-                                "operations[" + index + "] names no operation; it must be get, put or delete")
+                                "operations[" + index + "] has no operation; it must be get, put or delete")
                         .refused();
         };
     }
@@ -222,7 +225,7 @@ public final class Requests {
         return RequestRules.contextToken(field, token.toByteArray());
     }
 
-    /** Commands are not to be changed, so their arrays need no copy. */
+    /** Commands are immutable, so their arrays are not copied. */
     private static ByteString wrap(byte[] bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes);
     }

@@ -7,13 +7,13 @@ import io.kvcluster.proto.kv.Failure;
 import io.kvcluster.proto.kv.SessionAnswer;
 import io.kvcluster.proto.kv.SessionRequest;
 
-/** Requests and answers of a session: those of the unary calls, with the id by which the client knows them. */
+/** Encodes and decodes session messages, which wrap the unary messages with a correlation ID. */
 public final class Sessions {
     private Sessions() {}
 
     /**
-     * @param deadlineNanos on the environment's monotonic clock
-     * @throws RefusedException when the operation breaks a rule
+     * @param deadlineNanos deadline on the environment's monotonic clock
+     * @throws RefusedException if the operation is invalid
      */
     public static Command decode(SessionRequest request, long deadlineNanos) {
         return switch (request.getOperationCase()) {
@@ -26,12 +26,12 @@ public final class Sessions {
                                 "operation",
                                 "",
                                 "get, put or delete",
-                                "request " + request.getId() + " names no operation; it must be get, put or delete")
+                                "request " + request.getId() + " has no operation; it must be get, put or delete")
                         .refused();
         };
     }
 
-    /** Of what is admitted: keys, values and what surrounds them, in bytes. */
+    /** Returns the size in bytes for admission control: key, value and a fixed overhead. */
     public static long size(SessionRequest request) {
         return switch (request.getOperationCase()) {
             case GET -> REQUEST_BYTES + request.getGet().getKey().size();
@@ -44,7 +44,7 @@ public final class Sessions {
         };
     }
 
-    /** The epoch of the caller's ring, 0 for none. */
+    /** Returns the caller's ring epoch, or 0 for none. */
     public static long callerEpoch(SessionRequest request) {
         return switch (request.getOperationCase()) {
             case GET -> request.getGet().getRingEpoch();
@@ -54,7 +54,7 @@ public final class Sessions {
         };
     }
 
-    /** @param read whether a get was asked: one without an answer may be asked again */
+    /** @param read true for a get, which is retryable after an unknown outcome */
     public static SessionAnswer encode(long id, Outcome outcome, long callerEpoch, boolean read) {
         SessionAnswer.Builder answer = SessionAnswer.newBuilder().setId(id);
         return switch (outcome) {

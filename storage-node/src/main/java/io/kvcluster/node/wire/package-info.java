@@ -1,8 +1,9 @@
 /**
- * The wire form of commands and outcomes, both ways: what clients send to room rpc and what one node forwards to another is the
- * same messages, so it is decoded, checked and encoded once, here. Pure functions over {@code command} and the generated
- * messages; no I/O, no threads. A request that breaks a rule ends as {@link io.kvcluster.node.wire.RefusedException}, which
- * names field, value and rule; its catcher stands at the edge that answers.
+ * Converts between protobuf messages and commands or outcomes, and validates requests.
+ *
+ * <p>Client requests and requests forwarded between nodes use the same messages, so both share this code. All functions
+ * are pure, with no I/O or threads. An invalid request throws {@link io.kvcluster.node.wire.RefusedException}, which
+ * names the field, the value and the rule. The transport layer catches it and sends the error response.
  */
 @NullMarked
 package io.kvcluster.node.wire;

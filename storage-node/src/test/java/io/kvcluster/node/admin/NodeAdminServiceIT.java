@@ -152,7 +152,7 @@ class NodeAdminServiceIT {
     void requestsThatAreWrongAreRefusedByFieldAndValue() throws IOException {
         keeper.open();
         assertThat(node().pushRing(PushRingRequest.getDefaultInstance()).getMessage())
-                .isEqualTo("ring is absent");
+                .isEqualTo("ring is required");
         RingTable ring = first("a", "b", "c");
         assertThat(push(ring, hint("nonsense", "127.0.0.2")).getMessage())
                 .isEqualTo("hints[0].store_id \"nonsense\" is not 16 lower-case hex digits");
@@ -195,7 +195,7 @@ class NodeAdminServiceIT {
         assertThatThrownBy(() -> node().watchStatus(WatchStatusRequest.getDefaultInstance())
                         .next())
                 .isInstanceOf(StatusRuntimeException.class)
-                .hasMessageContaining("RESOURCE_EXHAUSTED: WatchStatus has 32 watchers already");
+                .hasMessageContaining("RESOURCE_EXHAUSTED: WatchStatus has reached its limit of 32 watchers");
         open.forEach(context -> context.cancel(null));
         await().ignoreException(StatusRuntimeException.class).until(() -> {
             watch().cancel(null);

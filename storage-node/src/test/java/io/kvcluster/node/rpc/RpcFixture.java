@@ -111,7 +111,7 @@ public final class RpcFixture implements AutoCloseable {
             return request.getPartitionsList().stream().allMatch(partition -> partition < 2)
                     ? RepairResponse.newBuilder().setPartitions(2).build()
                     : RepairResponse.newBuilder()
-                            .setRefused("partitions names 2: 0..1 is allowed")
+                            .setRefused("partitions contains 2, but each entry must be 0..1")
                             .build();
         }
 

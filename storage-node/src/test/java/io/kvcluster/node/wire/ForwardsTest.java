@@ -97,7 +97,7 @@ class ForwardsTest {
     void aForwardedOperationOfAnUnknownKindIsRefused() {
         assertThatThrownBy(() -> Forwards.decode(ForwardRequest.getDefaultInstance(), 0))
                 .isInstanceOf(RefusedException.class)
-                .hasMessageContaining("names no operation");
+                .hasMessageContaining("has no supported operation");
     }
 
     @Test

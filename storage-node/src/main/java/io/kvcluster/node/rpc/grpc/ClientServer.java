@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** The clients' gRPC port: KvService, ClusterService, RepairService, RelayService, grpc.health.v1 and reflection. */
+/**
+ * The gRPC server for clients: KvService, ClusterService, RepairService, RelayService, grpc.health.v1 and reflection.
+ */
 public final class ClientServer {
     private record Listener(Server server, GrpcSessions sessions) {}
 
@@ -46,10 +48,10 @@ public final class ClientServer {
     }
 
     /**
-     * Listens when it returns.
+     * Starts the server, and returns when it is listening.
      *
-     * @param eventLoops serve the connections; not closed here
-     * @throws IOException when the address cannot be bound
+     * @param eventLoops the loops that serve connections; the caller closes them
+     * @throws IOException if the address cannot be bound
      */
     public static ClientServer start(
             ListenAddresses addresses,
@@ -78,7 +80,7 @@ public final class ClientServer {
                 .addTransportFilter(connections)
                 .bossEventLoopGroup(eventLoops.group())
                 .workerEventLoopGroup(eventLoops.group())
-                // Calls only decode and hand on: a pool would cost more than they do.
+                // Handlers only decode and dispatch, which is cheaper than a handoff to a thread pool.
                 .directExecutor()
                 .addService(sessions.within(
                         gate.guard(new GrpcKv(handler, backend.keys(), backend.finder(), deadlines).bindService())))
@@ -90,7 +92,7 @@ public final class ClientServer {
                 .maxInboundMessageSize(RpcLimits.TRANSPORT_MESSAGE_BYTES)
                 .maxInboundMetadataSize(RpcLimits.METADATA_BYTES)
                 .maxConcurrentCallsPerConnection(RpcLimits.GRPC_CALLS_PER_CONNECTION)
-                // Clients look every 10 s whether a connection that is idle still is one.
+                // Clients send a keepalive ping on idle connections every 10 s.
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(30, TimeUnit.SECONDS)
@@ -104,26 +106,29 @@ public final class ClientServer {
         return listeners.getFirst().server().getPort();
     }
 
-    /** To be called when the node's health changed, for those who watch it. Any thread. */
+    /** Notifies health watchers that the node's health has changed. Thread-safe. */
     public void healthChanged() {
         health.refresh();
     }
 
-    /** Requests under way. Any thread. */
+    /** Returns the number of in-flight requests. Thread-safe. */
     public int requests() {
         return admission.requests();
     }
 
-    /** Requests refused since start because too many, or too many bytes of them or of answers, were under way. Any thread. */
+    /**
+     * Returns the number of requests rejected by admission control or the response memory limit since startup.
+     * Thread-safe.
+     */
     public long overloaded() {
         return admission.refused() + responses.refused();
     }
 
     /**
-     * Takes no new requests, waits for those under way and until every client has heard that its connection ends, at most so
-     * long, then cuts off the rest. Blocks.
+     * Shuts down gracefully. Rejects new requests, blocks for up to the grace period until in-flight requests complete
+     * and clients acknowledge the shutdown, then closes the remaining connections.
      *
-     * @return true when everything that was sent here was answered
+     * @return true if every request received a response
      */
     public boolean stop(Duration grace) throws InterruptedException {
         long end = clock.nanos() + grace.toNanos();
@@ -134,9 +139,9 @@ public final class ClientServer {
             listener.server().shutdown();
         }
         boolean drained = admission.awaitIdle(grace);
-        // A request may be on its way from a client that has heard nothing yet. It is refused, so that the client goes
-        // elsewhere: with its connection cut off it could not tell. gRPC closes a connection when its client has heard
-        // and has no call left.
+        // A client that has not seen the shutdown yet may have a request in transit. An explicit rejection lets it
+        // retry on another node, whereas a closed connection leaves the outcome unknown. gRPC closes each connection
+        // once its client has acknowledged the shutdown and has no open calls.
         for (Listener listener : listeners) {
             drained &= listener.server().awaitTermination(Math.max(0, end - clock.nanos()), TimeUnit.NANOSECONDS);
             listener.server().shutdownNow();

@@ -27,20 +27,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * One client's session: requests as they come, answers in the order of their ends, batched by turns of the call's event loop.
- * Answers come from any thread; all else happens on that loop.
+ * The server side of one session stream. Responses are sent in completion order, batched per event-loop iteration. They
+ * may be enqueued from any thread; all other code runs on the call's event loop.
  *
- * <p>Bounds: no message is read while {@link #WINDOW} requests wait for their answers to be sent, or {@link #UNSENT_BYTES} of
- * answers wait for the client to take them; what a read would then still add is refused as OVERLOADED, as it is when all
- * clients together leave no {@link ResponseMemory}.
+ * <p>Flow control: the session stops reading while {@link #WINDOW} requests await a response, or {@link #UNSENT_BYTES}
+ * of responses are queued. Above that size, or when the shared {@link ResponseMemory} is exhausted, read results are
+ * replaced by OVERLOADED.
  */
 final class ClientSession extends ServerCall.Listener<SessionRequests> {
     static final int WINDOW = 1_024;
     static final long UNSENT_BYTES = 16L * 1024 * 1024;
     private static final int MESSAGE_BYTES = 256 * 1024;
-    /** While there is more to send, gRPC is given more when less than this waits there. */
+    /** Queued responses are passed to gRPC only while it buffers less than this. */
     private static final int READY_BYTES = 512 * 1024;
-    /** What may wait there without being counted. */
+    /** Bytes that gRPC may buffer without being charged to the response budget. */
     private static final int LITTLE = 32 * 1024;
 
     private final ServerCall<SessionRequests, SessionAnswers> call;
@@ -57,9 +57,9 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     private final AtomicLong unsent = new AtomicLong();
     private final AtomicBoolean awake = new AtomicBoolean();
 
-    /** Bytes of answers that gRPC was given and may still hold. */
+    /** Response bytes passed to gRPC that it may still be buffering. */
     private long handed;
-    /** Below which gRPC says that it is ready. */
+    /** The call's current onReady threshold, in bytes. */
     private int readyBelow;
 
     private boolean reading;
@@ -86,14 +86,14 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         this.onEnd = onEnd;
     }
 
-    /** After the session was admitted. */
+    /** Starts the session after it has been admitted. */
     void begin() {
         readyBelow(READY_BYTES);
         call.sendHeaders(new Metadata());
         readOn();
     }
 
-    /** Asks the client to end it; the call ends when all that was asked is answered. Any thread. */
+    /** Signals the client to half-close. The call completes once every request has a response. Thread-safe. */
     void close() {
         execute(() -> {
             if (!ended && !closing) {
@@ -166,14 +166,14 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
                 new Outcome.NotApplied(
                         closed ? Reason.SHUTTING_DOWN : Reason.OVERLOADED,
                         true,
-                        closed ? "this node is shutting down" : "this node has as many requests under way as it takes"),
+                        closed ? "this node is shutting down" : "this node has too many requests in flight"),
                 0,
                 false);
     }
 
-    // --- answers ---------------------------------------------------------------------------------------------------
+    // --- responses ---
 
-    /** Any thread. */
+    /** Enqueues a response. Thread-safe. */
     private void answer(SessionAnswer answer) {
         SessionAnswer kept = answer;
         if (answer.hasGot() && (unsent.get() >= UNSENT_BYTES || !memory.take(answer.getSerializedSize()))) {
@@ -202,13 +202,13 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
                 } else if (isReadyBelow(READY_BYTES)) {
                     call.sendMessage(next());
                 } else {
-                    return; // stays awake: onReady or the end of the call comes back here
+                    return; // the flush stays pending; onReady or call completion resumes it
                 }
             }
             if (ended) {
                 taken(0);
             } else if (handed > 0) {
-                isReadyBelow(LITTLE); // if not, onReady comes back here
+                isReadyBelow(LITTLE); // if gRPC is not ready, onReady flushes again
             }
             awake.set(false);
         } while (!waiting.isEmpty() && awake.compareAndSet(false, true));
@@ -216,7 +216,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         finish();
     }
 
-    /** Whether less than this waits in gRPC: then the client took the rest. */
+    /** Returns true if gRPC buffers less than the given size, and then releases the memory of the delivered bytes. */
     private boolean isReadyBelow(int bytes) {
         if (readyBelow != bytes) {
             readyBelow(bytes);
@@ -265,7 +265,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         }
     }
 
-    // --- its end ---------------------------------------------------------------------------------------------------
+    // --- termination ---
 
     @Override
     public void onHalfClose() {
@@ -300,7 +300,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         try {
             eventLoop.execute(task);
         } catch (RejectedExecutionException stopping) {
-            // the node ends: its connections are gone
+            // the node is shutting down and its connections are closed
         }
     }
 }

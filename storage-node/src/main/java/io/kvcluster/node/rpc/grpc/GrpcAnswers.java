@@ -10,7 +10,10 @@ import io.kvcluster.proto.kv.KvServiceGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** A call whose answer is counted until its client took it, and refused when there is no {@link ResponseMemory} for it. */
+/**
+ * A call that charges its response to {@link ResponseMemory} until delivery, and fails if a read or batch response does
+ * not fit.
+ */
 final class GrpcAnswers<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final ResponseMemory.Response memory;
     private boolean refused;
@@ -41,7 +44,7 @@ final class GrpcAnswers<Q, A> extends SimpleForwardingServerCall<Q, A> {
                 || method.equals(KvServiceGrpc.getDeleteMethod().getFullMethodName());
     }
 
-    /** The gate makes every message of every service a stream of bytes. */
+    /** The interceptor converts every message of every service to a byte stream. */
     private static long size(Object message) {
         try {
             return message instanceof KnownLength known ? known.available() : 0;
@@ -57,7 +60,7 @@ final class GrpcAnswers<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
-    /** The client has it, or never will. Any thread. */
+    /** Releases the memory after the response was delivered or dropped. Thread-safe. */
     void ended() {
         memory.end();
     }

@@ -16,7 +16,7 @@ import io.kvcluster.proto.kv.GetRingResponse;
 import io.kvcluster.proto.ring.RingTable;
 import java.util.Optional;
 
-/** ClusterService: what this node knows, from its published snapshots. */
+/** Implements ClusterService from the node's published snapshots. */
 final class GrpcCluster extends ClusterServiceGrpc.ClusterServiceImplBase {
     private final NodeInfo info;
     private final ClusterView cluster;

@@ -14,11 +14,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The clients' gRPC connections, each with its part of the {@link ResponseMemory}. gRPC queues answers for a client that does not
- * read in direct memory and has no way to drop them but with their connection.
+ * Tracks client gRPC connections and their share of the {@link ResponseMemory}. gRPC buffers responses for a stalled
+ * client in direct memory, and closing the connection is the only way to free them.
  */
 final class GrpcConnections extends ServerTransportFilter {
-    private static final Attributes.Key<ResponseMemory.Client> CLIENT = Attributes.Key.create("answer-room");
+    private static final Attributes.Key<ResponseMemory.Client> CLIENT = Attributes.Key.create("response-memory");
 
     private record Accepted(SocketAddress address, ResponseMemory.Client client) {}
 
@@ -31,7 +31,7 @@ final class GrpcConnections extends ServerTransportFilter {
         this.unknown = memory.client(() -> {});
     }
 
-    /** A listening channel whose connections are known here. */
+    /** Creates a server channel that registers each accepted connection. */
     ServerChannel listening(Class<? extends ServerChannel> type) {
         ServerChannel channel = new ReflectiveChannelFactory<ServerChannel>(type).newChannel();
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
@@ -49,7 +49,7 @@ final class GrpcConnections extends ServerTransportFilter {
     private void remember(Channel connection) {
         SocketAddress address = connection.remoteAddress();
         if (address == null) {
-            return; // gone already
+            return; // already disconnected
         }
         Accepted accepted = new Accepted(address, memory.client(() -> end(connection)));
         connections.add(accepted);
@@ -59,7 +59,7 @@ final class GrpcConnections extends ServerTransportFilter {
         });
     }
 
-    /** At once: gRPC would let its calls end first. */
+    /** Closes the connection immediately, bypassing the gRPC handler, which would wait for open calls. */
     private static void end(Channel connection) {
         ChannelHandlerContext nearest = connection.pipeline().firstContext();
         if (nearest == null) {
@@ -69,7 +69,7 @@ final class GrpcConnections extends ServerTransportFilter {
         }
     }
 
-    /** Once for each connection: its calls carry what it returns. */
+    /** Called once per connection. Every call on the connection carries the returned attributes. */
     @Override
     public Attributes transportReady(Attributes attributes) {
         SocketAddress address = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
@@ -81,7 +81,7 @@ final class GrpcConnections extends ServerTransportFilter {
                 .orElse(attributes);
     }
 
-    /** The client of the call with these attributes. */
+    /** Returns the memory account of the connection that a call belongs to. */
     ResponseMemory.Client client(Attributes ofCall) {
         ResponseMemory.Client client = ofCall.get(CLIENT);
         return client == null ? unknown : client;

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands before the services, where messages are still bytes: bounds their size and number, those of answers too, and turns what is thrown (a
- * refusal, a message that is no protobuf, a bug) into an error that has a reason.
+ * Intercepts calls before their messages are parsed. Applies admission control and the response memory limit, and
+ * converts exceptions (invalid requests, malformed protobuf, bugs) to errors with a reason code.
  */
 final class GrpcGate implements ServerInterceptor {
     private static final Logger log = LoggerFactory.getLogger(GrpcGate.class);
@@ -51,7 +51,7 @@ final class GrpcGate implements ServerInterceptor {
                     call,
                     verdict == Admission.Verdict.CLOSED
                             ? Problem.shuttingDown()
-                            : Problem.overloaded("this node has as many requests under way as it takes"));
+                            : Problem.overloaded("this node has too many requests in flight"));
             return new ServerCall.Listener<>() {};
         }
         GrpcAnswers<Q, A> answers = new GrpcAnswers<>(call, connections.client(call.getAttributes()));
@@ -63,7 +63,7 @@ final class GrpcGate implements ServerInterceptor {
         call.close(closing.status(), closing.trailers());
     }
 
-    /** gRPC calls it one event at a time; exactly one of onComplete and onCancel is the last. */
+    /** gRPC serializes the callbacks. The last one is either onComplete or onCancel. */
     private final class GuardedListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final GrpcAnswers<Q, ?> call;
         private long taken;
@@ -76,7 +76,7 @@ final class GrpcGate implements ServerInterceptor {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // guard() makes every message of every service an InputStream
+        @SuppressWarnings("unchecked") // guard() converts every message to an InputStream
         public void onMessage(Q message) {
             if (refused) {
                 return;
@@ -87,7 +87,7 @@ final class GrpcGate implements ServerInterceptor {
             } catch (RefusedException wrong) {
                 stop(Problem.of(wrong.refusal()));
             } catch (StatusRuntimeException malformed) {
-                stop(Problem.of(invalid("the message is no protobuf of the method's request type")));
+                stop(Problem.of(invalid("the message is not a valid protobuf encoding of the method's request type")));
             }
         }
 
@@ -97,7 +97,7 @@ final class GrpcGate implements ServerInterceptor {
                 return;
             }
             if (!heard) {
-                stop(Problem.of(invalid("the call carried no request message")));
+                stop(Problem.of(invalid("the call has no request message")));
                 return;
             }
             try {
@@ -127,7 +127,10 @@ final class GrpcGate implements ServerInterceptor {
             super.onCancel();
         }
 
-        /** The transport holds the bytes already; a compressed message grows here, up to the limit. */
+        /**
+         * Enforces the size limits. A compressed message is inflated here, up to the limit; others are already
+         * buffered.
+         */
         private InputStream bounded(InputStream message) {
             try {
                 if (message instanceof KnownLength) {
@@ -159,7 +162,7 @@ final class GrpcGate implements ServerInterceptor {
     }
 
     private static final String FULL =
-            "this node has as many bytes of requests under way as it takes; nothing was applied, try again later";
+            "this node has too many request bytes in flight; nothing was applied, try again later";
 
     private static InvalidRequest invalid(String message) {
         return new InvalidRequest(Reason.INVALID_BODY, "request", "", "", message);

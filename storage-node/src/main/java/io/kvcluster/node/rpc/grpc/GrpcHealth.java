@@ -14,7 +14,10 @@ import io.kvcluster.proto.kv.KvServiceGrpc;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** grpc.health.v1: the whole server ("") and KvService serve when the node does; ClusterService always. A check asks the node anew. */
+/**
+ * Implements grpc.health.v1. The server ("") and KvService are SERVING while the node is ready; ClusterService is
+ * SERVING until shutdown. Each check reads the node's current health.
+ */
 final class GrpcHealth extends HealthGrpc.HealthImplBase {
     private final HealthView health;
     private final HealthStatusManager statuses = new HealthStatusManager();
@@ -27,21 +30,21 @@ final class GrpcHealth extends HealthGrpc.HealthImplBase {
         refresh();
     }
 
-    /** Tells the watchers, when it changed. */
+    /** Updates the status, and notifies watchers if it changed. */
     void refresh() {
         ServingStatus status = health.now().ready() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         statuses.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
         statuses.setStatus(KvServiceGrpc.SERVICE_NAME, status);
     }
 
-    /** This service and reflection. {@link #close} ends the streams of both. */
+    /** Returns the health and reflection services. {@link #close} closes the streams of both. */
     List<ServerServiceDefinition> withReflection() {
         return Stream.concat(Stream.of(bindService()), GrpcReflection.services().stream())
                 .map(definition -> ServerInterceptors.intercept(definition, streams))
                 .toList();
     }
 
-    /** Reports NOT_SERVING to the watchers, then ends their streams. */
+    /** Reports NOT_SERVING to the watchers, then closes their streams. */
     void close() {
         statuses.enterTerminalState();
         streams.close();

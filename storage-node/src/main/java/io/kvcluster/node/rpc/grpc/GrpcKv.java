@@ -35,7 +35,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** KvService: decode, hand on, answer. Runs on the transport's threads and never waits; {@link GrpcGate} answers what is thrown. */
+/**
+ * Implements the unary methods of KvService. Runs on transport threads and must not block. {@link GrpcGate} converts
+ * exceptions to error responses.
+ */
 final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
     private final CommandHandler handler;
     private final KeyLister keys;

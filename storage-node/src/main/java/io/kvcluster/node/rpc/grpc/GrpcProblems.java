@@ -8,7 +8,7 @@ import io.grpc.StatusException;
 import io.grpc.protobuf.StatusProto;
 import io.kvcluster.node.rpc.Problem;
 
-/** Problems as gRPC errors: a status code, and {@code google.rpc.ErrorInfo} for programs. */
+/** Encodes a {@link Problem} as a gRPC status with {@code google.rpc.ErrorInfo} details. */
 final class GrpcProblems {
     static final String DOMAIN = "kvcluster.io";
 
@@ -27,7 +27,7 @@ final class GrpcProblems {
                 .build());
     }
 
-    /** The same, for code that closes a call itself. */
+    /** Returns the status and trailers, for code that closes a call directly. */
     static Closing closing(Problem problem) {
         StatusException exception = exception(problem);
         Metadata trailers = exception.getTrailers();

@@ -1,6 +1,5 @@
 package io.kvcluster.node.rpc.grpc;
 
-import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Context;
@@ -34,12 +33,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** RelayService: passes an idempotent call to another ring member, for a client that cannot reach that member. */
+/** Implements RelayService, which proxies an idempotent call to a member that the client cannot reach. */
 final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
-    /** Bounds the responses that are being received, each of at most {@link RpcLimits#MESSAGE_BYTES}. */
+    /** Limits the memory for incoming responses, each of which has at most {@link RpcLimits#MESSAGE_BYTES}. */
     private static final int CONCURRENT_CALLS = 4;
 
-    /** A member that does not respond keeps one of the concurrent calls for at most this long. */
+    /** Deadline of a relayed call, so that an unresponsive member cannot hold a slot indefinitely. */
     private static final int CALL_SECONDS = 5;
 
     private static final Map<String, MethodDescriptor<ByteString, ByteString>> METHODS = Stream.of(
@@ -51,10 +50,10 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
     private final ClusterView cluster;
     private final MemberChannels channels;
 
-    /** Owns the channels, the queue and the counter. */
+    /** The only thread that accesses the channels, the queue and the counter. */
     private final Executor loop;
 
-    /** Calls that wait for one of the concurrent calls to end. The server's admission bounds their number and size. */
+    /** Calls waiting for a free slot. Admission control limits their number and size. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
     private int running;
@@ -69,7 +68,7 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
     public void relay(RelayRequest request, StreamObserver<RelayResponse> client) {
         MethodDescriptor<ByteString, ByteString> method = METHODS.get(request.getMethod());
         if (method == null) {
-            String value = Ascii.truncate(request.getMethod(), 100, "...");
+            String value = InvalidRequest.shorten(request.getMethod());
             String rule = "one of " + String.join(", ", METHODS.keySet());
             throw new InvalidRequest(
                             Reason.INVALID_PARAMETER,
@@ -84,7 +83,7 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
                 .filter(each -> each.getStoreId().equals(request.getStoreId()))
                 .findFirst();
         if (member.isEmpty()) {
-            client.onError(unreachable("no member has store id " + Ascii.truncate(request.getStoreId(), 100, "...")));
+            client.onError(unreachable("no member has store id " + InvalidRequest.shorten(request.getStoreId())));
         } else if (!member.get().getUp()) {
             client.onError(unreachable("member " + member.get().getName() + " is down"));
         } else {

@@ -11,7 +11,7 @@ import io.kvcluster.proto.repair.RepairRequest;
 import io.kvcluster.proto.repair.RepairResponse;
 import io.kvcluster.proto.repair.RepairServiceGrpc;
 
-/** RepairService: repair of this node's replicas, begun and looked at. */
+/** Implements RepairService, which starts and reports anti-entropy repair of this node's replicas. */
 final class GrpcRepair extends RepairServiceGrpc.RepairServiceImplBase {
     private final RepairAccess repairs;
 
@@ -31,7 +31,7 @@ final class GrpcRepair extends RepairServiceGrpc.RepairServiceImplBase {
 
     @Override
     public void getRepair(GetRepairRequest request, StreamObserver<GetRepairResponse> client) {
-        // a client that is gone when the loops have told must not hurt: with a handler, late answers are dropped
+        // With a cancel handler, gRPC drops a response to a cancelled call instead of throwing on the event loop.
         ((ServerCallStreamObserver<GetRepairResponse>) client).setOnCancelHandler(() -> {});
         repairs.tell(request, response -> {
             client.onNext(response);

@@ -19,7 +19,7 @@ import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequests;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** KvService/Session: makes a {@link ClientSession} of each call. Each holds one place of the admission until it ends. */
+/** Handles KvService/Session by creating a {@link ClientSession} per call. An open session holds one admission slot. */
 final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAnswers> {
     private static final MethodDescriptor<SessionRequests, SessionAnswers> SESSION =
             StreamMarshaller.of(KvServiceGrpc.getSessionMethod());
@@ -48,7 +48,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
         this.tracing = tracing;
     }
 
-    /** The guarded service, with this in the place of its method Session: requests are admitted one by one, not with the call. */
+    /** Returns the service with its Session method bound to this handler, which admits each request individually. */
     ServerServiceDefinition within(ServerServiceDefinition guarded) {
         ServiceDescriptor described = guarded.getServiceDescriptor();
         String session = SESSION.getFullMethodName();
@@ -75,7 +75,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
             GrpcProblems.Closing closing = GrpcProblems.closing(
                     verdict == Admission.Verdict.CLOSED
                             ? Problem.shuttingDown()
-                            : Problem.overloaded("this node has as many requests under way as it takes"));
+                            : Problem.overloaded("this node has too many requests in flight"));
             call.close(closing.status(), closing.trailers());
             return new ServerCall.Listener<>() {};
         }
@@ -102,7 +102,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
         }
     }
 
-    /** Asks all clients to end theirs. Any thread. */
+    /** Signals all clients to close their sessions. Thread-safe. */
     void close() {
         closed = true;
         sessions.forEach(ClientSession::close);

@@ -32,7 +32,10 @@ final class MemberChannels {
         this.port = port;
     }
 
-    /** Also closes the channels to addresses that none of {@code members} has any more. */
+    /**
+     * Returns the channel to a member. Opening one also closes the channels to addresses that are no longer in {@code
+     * members}.
+     */
     ManagedChannel to(NodeView member, List<NodeView> members) {
         if (!byHost.containsKey(member.getAddress())) {
             Set<String> unused = new HashSet<>(byHost.keySet());

@@ -15,7 +15,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends streaming calls at shutdown. Clients keep health watches and reflection streams open, which would use up the grace period. */
+/**
+ * Closes streaming calls at shutdown. Clients keep health watches and reflection streams open, which would use up the
+ * grace period.
+ */
 final class OpenStreams implements ServerInterceptor {
     private static final Logger log = LoggerFactory.getLogger(OpenStreams.class);
 
@@ -49,7 +52,7 @@ final class OpenStreams implements ServerInterceptor {
         };
     }
 
-    /** Ends open and future streams with SHUTTING_DOWN. Any thread. */
+    /** Closes open and future streams with SHUTTING_DOWN. Thread-safe. */
     void close() {
         closed = true;
         open.forEach(Stream::shutDown);

@@ -1,6 +1,7 @@
 /**
- * The clients' gRPC port ({@link io.kvcluster.node.rpc.grpc.ClientServer}): unary calls behind {@code GrpcGate}, and sessions, which
- * carry many operations in one call (ADR 9). Its threads never wait.
+ * The gRPC client API, served by {@link io.kvcluster.node.rpc.grpc.ClientServer}. Unary calls pass through an admission
+ * interceptor. Sessions multiplex many operations over one streaming call (ADR 9). This code runs on event loops and
+ * must not block.
  */
 @NullMarked
 package io.kvcluster.node.rpc.grpc;

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The Accept header (RFC 9110, 12.5.1), as far as choosing among a few types needs it. What is malformed in it takes nothing. */
+/** A minimal parser for the Accept header (RFC 9110, 12.5.1). Malformed media ranges are ignored. */
 record AcceptHeader(List<Range> ranges) {
     record Range(String type, String subtype, double quality) {
-        /** 2: this very type; 1: its family; 0: anything; -1: not at all. */
+        /** Returns 2 for an exact match, 1 for a subtype wildcard, 0 for a full wildcard and -1 for no match. */
         int fit(String otherType, String otherSubtype) {
             if (type.equals("*")) {
                 return subtype.equals("*") ? 0 : -1;
@@ -31,7 +31,7 @@ record AcceptHeader(List<Range> ranges) {
         return new AcceptHeader(List.copyOf(ranges));
     }
 
-    /** 0..1 by the most specific range that fits; 0 is "not acceptable". */
+    /** Returns the quality (0 to 1) of the most specific matching range; 0 means not acceptable. */
     double quality(String type, String subtype) {
         int best = -1;
         double quality = 0;

@@ -2,7 +2,7 @@ package io.kvcluster.node.rpc.http;
 
 import java.util.Base64;
 
-/** Decodes base64 in either alphabet of RFC 4648, so that HTTP accepts what gRPC tools and the command line print. */
+/** Decodes base64 in either alphabet of RFC 4648, so that HTTP accepts the output of gRPC tools and the CLI. */
 final class Base64Text {
     private Base64Text() {}
 

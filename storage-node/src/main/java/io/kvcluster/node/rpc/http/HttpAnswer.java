@@ -4,9 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The whole response: responses are small or bounded.
+ * A fully buffered HTTP response. All responses are bounded in size.
  *
- * @param close the connection ends after it, because the rest of the request was not read or nothing more is taken
+ * @param close whether to close the connection afterwards, because the request was not fully read or the server is
+ *     shutting down
  */
 record HttpAnswer(int status, String contentType, byte[] body, Map<String, String> headers, boolean close) {
     static HttpAnswer json(int status, byte[] body) {

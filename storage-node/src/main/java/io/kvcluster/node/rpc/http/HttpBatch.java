@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** /batch: independent operations, each with its own result. */
+/** Handles /batch. The operations are independent, and each has its own result. */
 final class HttpBatch {
     private static final List<String> PARAMETERS = HttpParameters.ofOperations();
     private static final List<String> MEMBERS = List.of("operations");
@@ -60,8 +60,7 @@ final class HttpBatch {
         if (body.get("operations") instanceof ArrayNode array) {
             return array;
         }
-        throw HttpJson.invalid(
-                "body.operations", "", "an array", "body.operations is missing or no array; it must be an array");
+        throw HttpJson.invalid("body.operations", "", "an array", "body.operations is missing or is not an array");
     }
 
     private static Command command(String at, JsonNode node, RequestContext context) {
@@ -90,7 +89,7 @@ final class HttpBatch {
                                 type,
                                 "PUT, DELETE, GET",
                                 at + ".type '" + InvalidRequest.shorten(type)
-                                        + "' is no operation; it must be PUT, DELETE or GET")
+                                        + "' is not supported; it must be PUT, DELETE or GET")
                         .refused();
         };
     }
@@ -113,7 +112,7 @@ final class HttpBatch {
                 };
     }
 
-    /** 200 when every operation succeeded, else 207 and each result has its own status. */
+    /** Returns 200 if every operation succeeded, otherwise 207. Each result has its own status. */
     private HttpAnswer answer(List<Command> commands, List<Outcome> outcomes) {
         ObjectNode json = HttpJson.newObject();
         json.put("transaction", false);
@@ -125,7 +124,7 @@ final class HttpBatch {
         return HttpAnswer.json(allDone ? 200 : 207, HttpJson.write(json));
     }
 
-    /** True when it succeeded. */
+    /** Writes one result, and returns true if the operation succeeded. */
     private boolean result(Command command, Outcome outcome, ObjectNode json) {
         json.put("type", type(command));
         HttpResults.key(command.key(), json);

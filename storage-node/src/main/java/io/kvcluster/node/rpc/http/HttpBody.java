@@ -17,10 +17,10 @@ import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/** A request's body: read once, never further than its limit, and only as long as the client keeps sending. Owned by one request's thread. */
+/** A request body, read once, with a size limit and a timeout. Confined to the request's thread. */
 final class HttpBody {
     private static final int SLICE = 64 * 1024;
-    /** Taken for a body of unknown length, and doubled as it grows. */
+    /** Initial buffer size for a body of unknown length. The buffer doubles as needed. */
     private static final int FIRST = 4 * 1024;
 
     private static final int DISCARD = 2 * RpcLimits.BODY_BYTES;
@@ -50,29 +50,31 @@ final class HttpBody {
         this.finished = !present;
     }
 
-    /** Bytes taken from {@link Admission}, to be given back when the request ends. */
+    /** Returns the bytes reserved from {@link Admission}, which must be released when the request completes. */
     long taken() {
         return taken;
     }
 
-    /** False when the client may still be sending: the connection cannot be used again. */
+    /** Returns false if the client may still be sending, in which case the connection cannot be reused. */
     boolean finished() {
         return finished;
     }
 
-    /** For endpoints that take none. */
+    /** Rejects the request if it has a body. */
     void refuseAny(String method) {
         if (present) {
-            throw new InvalidRequest(Reason.INVALID_BODY, "body", "", "no body", method + " takes no body here")
+            throw new InvalidRequest(
+                            Reason.INVALID_BODY, "body", "", "no body", method + " requests must not have a body")
                     .refused();
         }
     }
 
     /**
-     * All of it.
+     * Reads the whole body.
      *
-     * @param tooLarge makes the refusal from the bytes known so far
-     * @throws RefusedException over the limit (before reading, when the length is declared), too slow, cut off, or no room
+     * @param tooLarge creates the error from the length known so far
+     * @throws RefusedException if the body is too large (checked before reading if the length is declared), too slow or
+     *     truncated, or if the node is overloaded
      */
     byte[] read(int limit, LongFunction<RefusedException> tooLarge) {
         if (declaredLength.orElse(0) > limit) {
@@ -114,7 +116,7 @@ final class HttpBody {
         }
     }
 
-    /** Reads a bounded rest of a body that was refused, and forgets it. */
+    /** Reads and discards a limited amount of a rejected body. */
     void discard() {
         long deadline = clock.nanos() + timeout.toNanos();
         byte[] slice = new byte[SLICE];
@@ -127,7 +129,7 @@ final class HttpBody {
                 }
             }
         } catch (IOException | RuntimeException broken) {
-            // Whatever is wrong with the rest, the answer is decided and the connection will be closed.
+            // The response is already decided and the connection will be closed, so the error does not matter.
             finished = false;
         }
     }
@@ -136,7 +138,7 @@ final class HttpBody {
         return RequestRules.tooMany(Reason.BODY_TOO_LARGE, "body", length, "bytes", RpcLimits.BODY_BYTES);
     }
 
-    /** Helidon tells a connection that ended, and malformed chunks, by unchecked exceptions of many types. */
+    /** Reads one slice. Helidon reports closed connections and malformed chunks with various unchecked exceptions. */
     private static int slice(InputStream in, byte[] body, int length, LongFunction<RefusedException> tooLarge)
             throws IOException {
         try {
@@ -158,7 +160,7 @@ final class HttpBody {
                             "",
                             "",
                             "",
-                            "this node has as many bytes of requests under way as it takes; nothing was applied, try again later")
+                            "this node has too many request bytes in flight; nothing was applied, try again later")
                     .refused();
         }
         taken += bytes;

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One HTTP request as it came: nothing is decoded yet.
+ * An HTTP request before decoding.
  *
- * @param path raw, percent-encoded, starts with '/'
- * @param memory for what is read until it is sent
- * @param arrivedNanos monotonic
+ * @param path the percent-encoded path, starting with '/'
+ * @param memory the reservation that covers read values until the response is sent
+ * @param arrivedNanos arrival time on the monotonic clock
  */
 record HttpCall(
         String method,
@@ -30,25 +30,31 @@ record HttpCall(
         return headers.apply(name);
     }
 
-    /** Of the body. */
     MediaType mediaType() {
         return MediaType.of(header("Content-Type"));
     }
 
-    /** For writes: a part would be stored as the whole (RFC 9110, 14.5). */
+    /** Rejects a write with Content-Range, because the part would be stored as the whole value (RFC 9110, 14.5). */
     void refusePart() {
         header("Content-Range").ifPresent(range -> {
             throw HttpParameters.refusal(
-                    Reason.INVALID_PARAMETER, "Content-Range", range, "absent: a value is sent whole, not in parts");
+                    Reason.INVALID_PARAMETER,
+                    "Content-Range",
+                    range,
+                    "omitted, because partial writes are not supported");
         });
     }
 
-    /** The client's name for it, empty for none. */
+    /** Returns the client's request ID, or an empty string. */
     String requestId() {
         return RequestRules.requestId(REQUEST_ID, header(REQUEST_ID).orElse(""));
     }
 
-    /** Whether an answer of raw bytes is wanted more than JSON. @throws io.kvcluster.node.wire.RefusedException for neither */
+    /**
+     * Returns true if the client prefers raw bytes to JSON.
+     *
+     * @throws io.kvcluster.node.wire.RefusedException if it accepts neither
+     */
     boolean wantsBytes() {
         String accept = header("Accept").orElse("*/*");
         AcceptHeader choices = AcceptHeader.parse(accept);
@@ -61,7 +67,7 @@ record HttpCall(
                             accept,
                             "application/json, application/octet-stream",
                             "Accept '" + InvalidRequest.shorten(accept)
-                                    + "' takes none of application/json, application/octet-stream")
+                                    + "' must allow application/json or application/octet-stream")
                     .refused();
         }
         return bytes > json;

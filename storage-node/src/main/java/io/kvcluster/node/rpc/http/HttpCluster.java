@@ -19,7 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** /mapping, /nodes, /ring: what this node knows, from its published snapshots. */
+/** Serves /mapping, /nodes and /ring from the node's published snapshots. */
 final class HttpCluster {
     private static final String INCLUDE = "include";
     private static final String RECOVERY = "recovery";
@@ -70,7 +70,7 @@ final class HttpCluster {
         return HttpAnswer.json(200, HttpJson.write(json));
     }
 
-    /** The canonical text, of which the ring carries the hash. */
+    /** Returns the ring as canonical JSON, the form that its hash covers. */
     HttpAnswer ring(HttpCall call) {
         String include = call.query().read(List.of(INCLUDE)).text(INCLUDE).orElse("");
         call.body().refuseAny("GET");
@@ -111,7 +111,7 @@ final class HttpCluster {
         json.put("ringEpoch", node.getRingEpoch());
     }
 
-    /** Absent when it never was. */
+    /** Adds a timestamp field, unless the time is unset. */
     private static void instant(String name, long epochMillis, ObjectNode json) {
         if (epochMillis > 0) {
             json.put(name, Instant.ofEpochMilli(epochMillis).toString());

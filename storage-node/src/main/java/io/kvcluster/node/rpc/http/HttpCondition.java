@@ -12,9 +12,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The condition of a write: its parameter, or a conditional header (RFC 9110, 13.1) with the version that an answer showed as ETag. */
+/**
+ * Parses and evaluates write conditions: the {@code if-version} parameter and conditional headers (RFC 9110, 13.1). An
+ * ETag is a quoted version.
+ */
 final class HttpCondition {
-    /** Of an operation in a batch. */
+    /** The JSON field that holds the condition of a batch operation. */
     static final String MEMBER = "ifVersion";
 
     private static final String IF_MATCH = "If-Match";
@@ -51,7 +54,7 @@ final class HttpCondition {
                             Reason.INVALID_PARAMETER,
                             IF_UNMODIFIED_SINCE,
                             date,
-                            "absent: versions are no dates, so use " + IF_MATCH);
+                            "omitted, because versions are not dates; use " + IF_MATCH);
                 });
         List<Condition> given = new ArrayList<>();
         parameter.ifPresent(version -> given.add(version(HttpParameters.IF_VERSION, version)));
@@ -62,12 +65,17 @@ final class HttpCondition {
                     Reason.INVALID_IF_VERSION,
                     parameter.isPresent() ? HttpParameters.IF_VERSION : IF_MATCH,
                     parameter.or(() -> call.header(IF_MATCH)).orElse(""),
-                    "the only condition: " + HttpParameters.IF_VERSION + ", " + IF_MATCH + " or " + IF_NONE_MATCH);
+                    "the only condition; use one of " + HttpParameters.IF_VERSION + ", " + IF_MATCH + " or "
+                            + IF_NONE_MATCH);
         }
         return given.isEmpty() ? null : given.getFirst();
     }
 
-    /** Of one operation of a batch; null for none. @param at the operation, as the client would name it */
+    /**
+     * Returns the condition of a batch operation, or null if it has none.
+     *
+     * @param at the operation's JSON path, for error messages
+     */
     static @Nullable Condition of(String at, ObjectNode operation) {
         JsonNode given = operation.get(MEMBER);
         if (given == null) {
@@ -80,11 +88,11 @@ final class HttpCondition {
                     "null",
                     "a version, 0 for a key without a value, or absent for an unconditional write");
         }
-        // A number is taken as it is written; large ones lose digits in some clients, which is why answers have texts.
+        // Numbers are accepted too. Responses use strings, because some clients lose precision on large numbers.
         return version(at + "." + MEMBER, given.asText());
     }
 
-    /** A header would apply to every operation of the batch, which is never what the caller wants. */
+    /** Rejects conditional headers on a batch, where they would apply to every operation. */
     static void refuseOfBatch(HttpCall call) {
         for (String name : List.of(IF_MATCH, IF_NONE_MATCH)) {
             call.header(name).ifPresent(value -> {
@@ -92,7 +100,7 @@ final class HttpCondition {
                         Reason.INVALID_IF_VERSION,
                         name,
                         value,
-                        "absent: each operation of a batch has its own " + MEMBER);
+                        "omitted, because each operation of a batch has its own " + MEMBER);
             });
         }
     }
@@ -170,7 +178,7 @@ final class HttpCondition {
 
     private static Condition version(String field, String text) {
         return new Condition.IfVersion(EntityTags.version(text)
-                .orElseThrow(() -> HttpParameters.refusal(
-                        Reason.INVALID_IF_VERSION, field, text, "a whole number from 0 to 2^64-1")));
+                .orElseThrow(() ->
+                        HttpParameters.refusal(Reason.INVALID_IF_VERSION, field, text, "an integer from 0 to 2^64-1")));
     }
 }

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.regex.Pattern;
 
-/** Helidon's HTTP/1.1 connections, read through an {@link HttpReader}: so that proxies that speak HTTP/1.0 are served too. */
+/** Wraps Helidon's HTTP/1.1 connections in an {@link HttpReader}, so that HTTP/1.0 proxies are supported. */
 final class HttpConnections implements ServerConnectionSelector {
     private static final Pattern HOST =
             Pattern.compile("(\\[[0-9A-Fa-f:.%]+]|[A-Za-z0-9._~!$&'()*+,;=%-]+)(:[0-9]{0,5})?");
@@ -33,16 +33,16 @@ final class HttpConnections implements ServerConnectionSelector {
     private final ServerConnectionSelector http1;
     private final Router router;
 
-    @SuppressWarnings("removal") // of the check of Host, which is made below
+    @SuppressWarnings("removal") // for validateRequestHostHeader; the listener below validates Host instead
     HttpConnections(GateRouting routing) {
         router = routing.router();
         Http1Config config = Http1Config.builder()
                 .maxPrologueLength(RpcLimits.REQUEST_LINE_BYTES)
                 .maxHeadersSize(RpcLimits.HEADER_BYTES)
-                // Paths hold keys, and keys may be anything: this room decodes and judges them itself.
+                // Paths contain arbitrary keys, so this package decodes and validates them itself.
                 .validatePath(false)
                 .validatePrologue(false)
-                // Helidon would ask for it in HTTP/1.0 too.
+                // Helidon would require Host for HTTP/1.0 too.
                 .validateRequestHostHeader(false)
                 .addReceiveListener(new OldRequests())
                 .build();
@@ -54,7 +54,7 @@ final class HttpConnections implements ServerConnectionSelector {
         return 0;
     }
 
-    /** The only protocol here: whatever else comes hears what is wrong with it. */
+    /** Accepts every connection, so that a client using another protocol receives an HTTP error. */
     @Override
     public Support supports(BufferData begin) {
         return Support.SUPPORTED;
@@ -70,7 +70,10 @@ final class HttpConnections implements ServerConnectionSelector {
         return http1.connection(new Connection(context, new HttpReader(context.dataReader()), router));
     }
 
-    /** As HTTP/1.0 has it: no Host is needed, no 100 is understood, and the answer ends with the connection. */
+    /**
+     * Validates Host, and applies HTTP/1.0 rules: Host is optional, Expect is ignored, and the connection closes after
+     * the response.
+     */
     private static final class OldRequests implements Http1ConnectionListener {
         @Override
         public void headers(ConnectionContext context, Headers read) {
@@ -82,7 +85,7 @@ final class HttpConnections implements ServerConnectionSelector {
             }
             List<String> hosts = headers.all(HeaderNames.HOST, List::of);
             if (hosts.size() != 1 || !HOST.matcher(hosts.getFirst()).matches()) {
-                throw new BadRequestException("one well-formed Host is needed");
+                throw new BadRequestException("the request must have exactly one valid Host header");
             }
             if (headers.contains(HeaderNames.CONTENT_ENCODING)
                     && headers.get(HeaderNames.CONTENT_ENCODING).get().equalsIgnoreCase("identity")) {
@@ -91,7 +94,7 @@ final class HttpConnections implements ServerConnectionSelector {
         }
     }
 
-    /** Helidon's own, with another reader and router. */
+    /** Helidon's connection context with the reader and router replaced. */
     private record Connection(ConnectionContext helidon, HttpReader dataReader, Router router)
             implements ConnectionContext {
         @Override

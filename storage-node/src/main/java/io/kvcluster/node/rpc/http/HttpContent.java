@@ -11,13 +11,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The value that a PUT stores. Its body is the value itself, or a JSON object that holds it, by its type: bytes are the value, JSON and
- * forms are the object. A body of any other type, or of none, is the value unless it is such an object.
+ * The value and context of a PUT. The Content-Type determines how the body is read. An octet stream is the raw value.
+ * JSON and form types must contain a JSON object with the value. With another type or none, the body is the raw value
+ * unless it is such an object.
  */
 record HttpContent(byte[] value, byte[] context) {
     private static final List<String> MEMBERS = List.of("value", "encoding", "context");
     private static final String AS_IT_IS =
-            "; to store a body as it is, send it with -H 'Content-Type: application/octet-stream', else as JSON: {\"value\":\"...\"}";
+            "; send JSON such as {\"value\":\"...\"}, or store the raw body with -H 'Content-Type: application/octet-stream'";
 
     static HttpContent of(HttpCall call) {
         byte[] context = HttpParameters.contextToken(HttpCall.CONTEXT, call.header(HttpCall.CONTEXT));
@@ -44,7 +45,7 @@ record HttpContent(byte[] value, byte[] context) {
         return new HttpContent(RequestRules.value("value", body), context);
     }
 
-    /** Pages send JSON as text/plain when they do not say otherwise. */
+    /** Detects a JSON value object. Browsers send JSON as text/plain by default. */
     private static boolean isObject(MediaType type, byte[] body) {
         try {
             HttpJson.requiredText("body", HttpJson.object(type.text(body), MEMBERS), "value");
@@ -69,7 +70,7 @@ record HttpContent(byte[] value, byte[] context) {
                     Reason.INVALID_CONTEXT,
                     HttpCall.CONTEXT,
                     call.header(HttpCall.CONTEXT).orElse(""),
-                    "the same as body.context, or only one of them given");
+                    "equal to body.context if both are set");
         }
         return new HttpContent(value, inBody.length > 0 ? inBody : inHeader);
     }

@@ -4,15 +4,15 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as URLs and JSON write them: {@code 250ms}, {@code 2s}, {@code 5m}, {@code 12h}, {@code 7d}. */
+/** Parses durations in URLs and JSON: {@code 250ms}, {@code 2s}, {@code 5m}, {@code 12h}, {@code 7d}. */
 final class HttpDuration {
-    static final String FORM = "a number and ms, s, m, h or d, e.g. 2s";
+    static final String FORM = "an integer with the unit ms, s, m, h or d, e.g. 2s";
 
     private static final Pattern PATTERN = Pattern.compile("(\\d{1,10})(ms|s|m|h|d)");
 
     private HttpDuration() {}
 
-    /** Empty when it is no duration. Cannot overflow: 10 digits of days are below 2^63 milliseconds. */
+    /** Returns empty if the text is not a duration. Cannot overflow: a 10-digit number of days is below 2^63 ms. */
     static OptionalLong millis(String text) {
         Matcher matcher = PATTERN.matcher(text);
         if (!matcher.matches()) {

@@ -22,9 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The edge between Helidon and this room: bounds the requests under way, turns what is thrown into a problem, and writes the
- * answer. A connection whose request was not read to its end is closed after the answer; before that a bounded rest is read and
- * thrown away, for closing over unread bytes resets the connection and takes the answer with it.
+ * The entry point for requests from Helidon. Applies admission control, converts exceptions to problem responses, and
+ * writes the response.
+ *
+ * <p>If a request was not fully read, its connection is closed after the response. A limited amount of the remaining
+ * body is discarded first, because closing a socket with unread data resets it, and the client could lose the response.
  */
 final class HttpGate {
     private static final Logger log = LoggerFactory.getLogger(HttpGate.class);
@@ -73,8 +75,9 @@ final class HttpGate {
             body.discard();
         }
         if (!body.finished() || answer.close() || request.headers().containsToken(HeaderValues.CONNECTION_CLOSE)) {
-            // Helidon says so and leaves it to the client; a proxy that speaks HTTP/1.0 waits for it.
-            throw new CloseConnectionException("the last answer of this connection was sent");
+            // Helidon sends "Connection: close" but leaves the socket open. An HTTP/1.0 proxy waits for the server to
+            // close it.
+            throw new CloseConnectionException("closing the connection after its last response");
         }
     }
 
@@ -102,7 +105,7 @@ final class HttpGate {
         }
         switch (admission.enter()) {
             case OVERLOADED -> {
-                return HttpProblems.answer(Problem.overloaded("this node has as many requests under way as it takes"));
+                return HttpProblems.answer(Problem.overloaded("this node has too many requests in flight"));
             }
             case CLOSED -> {
                 return HttpProblems.answer(Problem.shuttingDown()).closing();
@@ -115,7 +118,7 @@ final class HttpGate {
                 }
             }
         }
-        throw new AssertionError("the verdicts are three");
+        throw new AssertionError("unknown admission result");
     }
 
     private HttpAnswer answer(ServerRequest request, String path, HttpBody body, ResponseMemory.Response memory) {
@@ -137,17 +140,17 @@ final class HttpGate {
         }
     }
 
-    /** A '#' that was meant as part of a key; without this its rest would silently be no part of it. */
+    /** Rejects an unescaped '#', which would silently truncate the key. */
     private static void refuseFragment(ServerRequest request) {
         if (request.prologue().fragment().hasValue()) {
             throw HttpParameters.refusal(
-                    Reason.INVALID_KEY_ENCODING, "path", "#", "without fragment; a '#' in a key is written %23");
+                    Reason.INVALID_KEY_ENCODING, "path", "#", "percent-encoded; write '#' in a key as %23");
         }
     }
 
     private HttpBody body(ServerRequest request) {
         OptionalLong length = request.headers().contentLength();
-        // Helidon refuses every other coding than chunked.
+        // Helidon rejects every transfer coding except chunked.
         boolean chunked = request.headers().contains(HeaderNames.TRANSFER_ENCODING);
         boolean present = chunked || length.orElse(0) > 0;
         return new HttpBody(
@@ -159,10 +162,13 @@ final class HttpGate {
                 bodyTimeout);
     }
 
-    /** An answer waits in memory until its client took it; the wait ends with the connection when it takes too much room too long. */
+    /**
+     * Charges the response to the memory budget until it is delivered. Under memory pressure, a stalled client is
+     * disconnected.
+     */
     private static HttpAnswer bounded(ServerRequest request, HttpAnswer answer, ResponseMemory.Response memory) {
         memory.release();
-        // Helidon joins head and body in a copy.
+        // Helidon copies the headers and body into one buffer.
         long bytes = 2L * answer.body().length;
         String method = request.prologue().method().text();
         if (!method.equals("GET") && !method.equals("POST")) {

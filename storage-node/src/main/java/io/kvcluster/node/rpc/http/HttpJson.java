@@ -21,7 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** JSON bodies, read strictly: one value, no member twice, none that is unknown, strings where strings belong. */
+/** Strict JSON parsing. Rejects trailing tokens, duplicate or unknown fields, and values of the wrong type. */
 final class HttpJson {
     static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -38,7 +38,7 @@ final class HttpJson {
 
     private HttpJson() {}
 
-    /** @param known the members that it may have, in the order in which errors list them */
+    /** @param known the allowed fields, in the order in which error messages list them */
     static ObjectNode object(String text, List<String> known) {
         if (text.isEmpty()) {
             throw invalid("body", "", "a JSON object with " + String.join(", ", known), "the body is empty");
@@ -47,7 +47,7 @@ final class HttpJson {
         try {
             node = MAPPER.readTree(text);
         } catch (JsonProcessingException e) {
-            throw invalid("body", "", "JSON", "the body is no JSON that is taken here: " + reason(e));
+            throw invalid("body", "", "JSON", "the body is not valid JSON: " + reason(e));
         }
         return object("body", node, known);
     }
@@ -67,14 +67,14 @@ final class HttpJson {
                         field + "." + InvalidRequest.shorten(name),
                         "",
                         String.join(", ", known),
-                        field + " has an unknown member '" + InvalidRequest.shorten(name) + "'; the members are "
+                        field + " has an unknown field '" + InvalidRequest.shorten(name) + "'; the allowed fields are "
                                 + String.join(", ", known));
             }
         }
         return object;
     }
 
-    /** @param path of the object, for errors */
+    /** @param path the object's JSON path, for error messages */
     static String requiredText(String path, ObjectNode object, String name) {
         return text(path, object, name)
                 .orElseThrow(() -> invalid(
@@ -96,7 +96,7 @@ final class HttpJson {
         return Optional.of(node.textValue());
     }
 
-    /** The bytes of a string; an escaped lone surrogate has none. */
+    /** Encodes a string as UTF-8, and rejects unpaired surrogates. */
     static byte[] utf8(String field, String text) {
         try {
             ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
@@ -105,10 +105,7 @@ final class HttpJson {
             return out;
         } catch (CharacterCodingException e) {
             throw invalid(
-                    field,
-                    "",
-                    "Unicode text",
-                    field + " has a surrogate without its pair; binary values are sent in base64");
+                    field, "", "Unicode text", field + " contains an unpaired surrogate; send binary data as base64");
         }
     }
 
@@ -116,7 +113,7 @@ final class HttpJson {
         try {
             return MAPPER.writeValueAsBytes(object);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of strings and numbers can be written", e);
+            throw new IllegalStateException("failed to serialize a JSON response", e);
         }
     }
 
@@ -128,7 +125,7 @@ final class HttpJson {
         return new InvalidRequest(Reason.INVALID_BODY, field, value, limit, message).refused();
     }
 
-    /** Without the document, class names and locations of sources. */
+    /** Describes a parse error with its line and column, without the document or class names. */
     private static String reason(JsonProcessingException e) {
         var location = e.getLocation();
         String at =
@@ -142,7 +139,7 @@ final class HttpJson {
             case OBJECT -> "an object";
             case STRING -> "a string";
             case NUMBER -> "a number";
-            case BOOLEAN -> "true or false";
+            case BOOLEAN -> "a boolean";
             case NULL -> "null";
             case MISSING, BINARY, POJO -> "nothing";
         };

@@ -12,7 +12,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** /keys: pages of the cluster's keys by prefix, or of those of this node's own replica of a partition. */
+/**
+ * Handles /keys: paginated listing of the cluster's keys by prefix, or of the keys in the local replica of a partition.
+ */
 final class HttpKeys {
     private static final String PREFIX = "prefix";
     private static final String PARTITION = "partition";
@@ -49,11 +51,7 @@ final class HttpKeys {
         }
         for (String ofAll : List.of(PREFIX, NEXT)) {
             query.text(ofAll).ifPresent(given -> {
-                throw HttpParameters.refusal(
-                        Reason.INVALID_PARAMETER,
-                        ofAll,
-                        given,
-                        "given without partition: it is for keys of all partitions");
+                throw HttpParameters.refusal(Reason.INVALID_PARAMETER, ofAll, given, "omitted when partition is set");
             });
         }
         KeyLister.Question question =
@@ -64,13 +62,16 @@ final class HttpKeys {
         };
     }
 
-    /** Where a page ended: a key, in a form that needs no word on its encoding. */
+    /** Decodes a page token. It is a key that is always in base64url, regardless of keyEncoding. */
     private static Key next(String given) {
         try {
             return RequestRules.key(NEXT, Base64.getUrlDecoder().decode(given));
         } catch (IllegalArgumentException e) {
             throw HttpParameters.refusal(
-                    Reason.INVALID_PARAMETER, NEXT, given, "the next of the page before, unchanged (base64url)");
+                    Reason.INVALID_PARAMETER,
+                    NEXT,
+                    given,
+                    "the unmodified 'next' value of the previous page (base64url)");
         }
     }
 
@@ -102,7 +103,7 @@ final class HttpKeys {
     private static long number(String name, HttpQuery.Parameters query) {
         String text = query.text(name).orElse("");
         if (!text.matches("[0-9]{1,10}")) {
-            throw HttpParameters.refusal(Reason.INVALID_PARAMETER, name, text, "a whole number, 0 or more");
+            throw HttpParameters.refusal(Reason.INVALID_PARAMETER, name, text, "a non-negative integer");
         }
         return Long.parseLong(text);
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** /kv/{key}. */
+/** Handles /kv/{key}. */
 final class HttpKv {
     static final String PREFIX = "/kv/";
 
@@ -80,12 +80,12 @@ final class HttpKv {
                 : written(key, outcome);
     }
 
-    /** All that follows the prefix, slashes too. */
+    /** The key is the whole path after the prefix, including slashes. */
     private static Key key(HttpCall call, HttpQuery.Parameters query) {
         return HttpParameters.keyInUrl(call.path().substring(PREFIX.length()), false, query);
     }
 
-    /** @param field of the value, in errors about its size */
+    /** @param field the value's name in size errors */
     static byte[] value(String path, String field, ObjectNode object) {
         String text = HttpJson.requiredText(path, object, "value");
         Optional<String> encoding = HttpJson.text(path, object, "encoding");
@@ -98,7 +98,7 @@ final class HttpKv {
                         encoding.orElse(""),
                         "utf-8, base64",
                         path + ".encoding '" + InvalidRequest.shorten(encoding.orElse(""))
-                                + "' is not known; it must be utf-8 or base64");
+                                + "' is not supported; it must be utf-8 or base64");
         };
     }
 
@@ -107,7 +107,10 @@ final class HttpKv {
             return Base64Text.decode(text);
         } catch (IllegalArgumentException e) {
             throw HttpJson.invalid(
-                    field, text, "base64", field + " is no base64 (RFC 4648, section 4), as its encoding says");
+                    field,
+                    text,
+                    "base64",
+                    field + " is not valid base64 (RFC 4648, section 4), but encoding is base64");
         }
     }
 
@@ -120,7 +123,7 @@ final class HttpKv {
         };
     }
 
-    /** @param json members that come first */
+    /** @param json the response object, with any fields that precede the result */
     static HttpAnswer applied(ObjectNode json, Key key, Outcome.Applied applied) {
         HttpResults.key(key, json);
         HttpResults.written(applied, json);
@@ -128,7 +131,7 @@ final class HttpKv {
                 .with(HttpCondition.ETAG, HttpCondition.tag(applied.version()));
     }
 
-    /** @param json members that come first */
+    /** @param json the response object, with any fields that precede the result */
     static HttpAnswer value(ObjectNode json, Key key, Outcome.Read read, Outcome.Version shown) {
         HttpResults.key(key, json);
         HttpResults.read(read, shown, json);
@@ -149,7 +152,7 @@ final class HttpKv {
                 : answer;
     }
 
-    /** @param more members that follow those of the problem */
+    /** @param more fields to append to the problem */
     static HttpAnswer notFound(ObjectNode more, Key key, Outcome.Read read) {
         HttpResults.key(key, more);
         return HttpProblems.answer(Problem.notFound(read, Long.MAX_VALUE), more);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** /health…, /metrics and /: about this node itself. */
+/** Serves the health endpoints, /status, /metrics and /. */
 final class HttpNode {
     private final RpcBackend backend;
 
@@ -21,7 +21,7 @@ final class HttpNode {
         this.backend = backend;
     }
 
-    /** 200 from the moment the process serves HTTP, unless the node has failed for good: a restart is the remedy then. */
+    /** Liveness: 200 as soon as HTTP is served, and 503 only after a permanent failure that requires a restart. */
     HttpAnswer live(HttpCall call) {
         return health(call, backend.health().now().phase() != NodeStatus.Phase.FAILED);
     }
@@ -34,7 +34,7 @@ final class HttpNode {
         return HttpAnswer.json(good ? 200 : 503, HttpJson.write(about(call, good)));
     }
 
-    /** Always 200: it is asked by people, who want to read it most when something is wrong. */
+    /** Always returns 200, because this endpoint is for diagnosis and is needed most when the node is unhealthy. */
     HttpAnswer status(HttpCall call) {
         ObjectNode json = about(call, backend.health().now().ready());
         backend.cluster().ring().ifPresent(ring -> {
@@ -72,7 +72,7 @@ final class HttpNode {
         return json;
     }
 
-    /** Without a single leader every node takes writes. */
+    /** Returns the node's role. In leaderless mode every node is a peer that accepts writes. */
     private String type(Optional<RingTable> ring, Optional<String> leader) {
         if (ring.filter(HttpNode::hasSingleLeader).isEmpty()) {
             return "peer";

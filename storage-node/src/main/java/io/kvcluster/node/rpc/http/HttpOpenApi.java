@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** /openapi: the description of this interface, as committed. OpenApiTest holds it to what the server does. */
+/** Serves the checked-in OpenAPI document at /openapi. OpenApiTest verifies it against the server. */
 final class HttpOpenApi {
     private static final String FILE = "openapi.json";
 
@@ -20,7 +20,7 @@ final class HttpOpenApi {
     private static byte[] read() {
         try (InputStream in = HttpOpenApi.class.getResourceAsStream(FILE)) {
             if (in == null) {
-                throw new IllegalStateException("the jar has no " + FILE);
+                throw new IllegalStateException("missing classpath resource " + FILE);
             }
             return in.readAllBytes();
         } catch (IOException e) {

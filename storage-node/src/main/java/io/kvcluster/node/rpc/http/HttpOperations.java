@@ -19,22 +19,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Waits for outcomes on the request's own virtual thread. */
+/** Submits commands, and blocks the request's virtual thread until their outcomes are available. */
 final class HttpOperations {
-    /** The handler answers by the deadline plus a little; a handler that does not has a bug, and the client is not kept for it. */
+    /** Extra wait after the deadline. A handler that takes longer has a bug, and the request times out without it. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Outcome.NotApplied NO_PAGE =
-            new Outcome.NotApplied(Reason.TIMEOUT, true, "no page by the deadline");
+            new Outcome.NotApplied(Reason.TIMEOUT, true, "timed out while listing keys");
 
-    /** While JSON is made of a value of 1 MiB whose bytes are all escaped. */
+    /** Peak memory to encode a 1 MiB value as JSON if every byte needs escaping. */
     private static final long LARGEST_WORK = 16L * 1024 * 1024;
 
     private final CommandHandler handler;
     private final Deadlines deadlines;
     private final Semaphore large;
 
-    /** @param answerBytes that answers may use */
+    /** @param answerBytes the memory budget for responses */
     HttpOperations(CommandHandler handler, Deadlines deadlines, long answerBytes) {
         this(handler, deadlines, new Semaphore((int) Math.max(1, answerBytes / LARGEST_WORK)));
     }
@@ -50,7 +50,10 @@ final class HttpOperations {
         return new HttpOperations(other, deadlines, large);
     }
 
-    /** Makes an answer of values; of large ones a few at a time, for JSON takes many times their size while it is made. */
+    /**
+     * Builds a response that contains values. Large ones are built with limited concurrency, because JSON encoding
+     * temporarily needs many times the value size.
+     */
     HttpAnswer answer(long valueBytes, Supplier<HttpAnswer> maker) {
         if (valueBytes <= ResponseMemory.SMALL_BYTES) {
             return maker.get();
@@ -63,7 +66,7 @@ final class HttpOperations {
         }
     }
 
-    /** @param memory for the values that are read */
+    /** @param memory the reservation to which read values are charged */
     Outcome run(Command command, ResponseMemory.Response memory) {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
         handler.handle(command, outcome -> done.complete(held(outcome, memory)));
@@ -75,7 +78,7 @@ final class HttpOperations {
         return HttpCondition.write(call, context, attempt -> run(command.apply(attempt), call.memory()));
     }
 
-    /** @param memory for the values that are read */
+    /** @param memory the reservation to which read values are charged */
     List<Outcome> run(List<Command> commands, ResponseMemory.Response memory) {
         CompletableFuture<List<Outcome>> done = new CompletableFuture<>();
         BatchRun.start(
@@ -86,7 +89,9 @@ final class HttpOperations {
         return await(done, commands.getFirst().request().deadlineNanos(), allLate);
     }
 
-    /** Values come faster than this room's threads make answers of them. */
+    /**
+     * Charges read values to the budget on arrival, because they can arrive faster than request threads encode them.
+     */
     private static Outcome held(Outcome outcome, ResponseMemory.Response memory) {
         if (!(outcome instanceof Outcome.Read read)) {
             return outcome;
@@ -128,6 +133,6 @@ final class HttpOperations {
     }
 
     private static Outcome late() {
-        return new Outcome.Unknown(Reason.TIMEOUT, "no outcome by the deadline");
+        return new Outcome.Unknown(Reason.TIMEOUT, "the operation timed out");
     }
 }

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Keeps out pages of other sites: a browser lets them send requests to whatever its user can reach, and names the site in
- * {@code Origin}. Programs that are no browsers send none.
+ * Rejects cross-origin browser requests. A web page can send requests to any address that the browser can reach, and
+ * the browser identifies the site in {@code Origin}. Other clients do not send this header.
  *
- * @param allowed other origins that are served, in lower case; {@code *} for all
+ * @param allowed additional allowed origins, in lower case; {@code *} allows all
  */
 public record HttpOrigins(Set<String> allowed) {
     public static final HttpOrigins OWN = new HttpOrigins(Set.of());
@@ -21,7 +21,7 @@ public record HttpOrigins(Set<String> allowed) {
     void judge(String origin, String host) {
         String from = origin.toLowerCase(Locale.ROOT);
         String own = host.toLowerCase(Locale.ROOT);
-        // A proxy before the node may speak TLS.
+        // A proxy in front of the node may terminate TLS.
         if (!from.equals("http://" + own)
                 && !from.equals("https://" + own)
                 && !allowed.contains("*")
@@ -32,7 +32,7 @@ public record HttpOrigins(Set<String> allowed) {
                             origin,
                             "",
                             "Origin '" + InvalidRequest.shorten(origin)
-                                    + "' is not this node's, and not among those that it was told to serve (KV_ALLOWED_ORIGINS)")
+                                    + "' is not allowed; add it to KV_ALLOWED_ORIGINS to accept cross-origin requests from it")
                     .refused();
         }
     }

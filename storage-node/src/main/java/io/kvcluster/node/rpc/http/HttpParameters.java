@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads query parameters, headers and JSON members, one function each; wrong ones are refused by name, value and rule. */
+/** Parses query parameters, headers and JSON fields. Errors name the field, the value and the rule. */
 final class HttpParameters {
     static final String CONSISTENCY = "consistency";
     static final String TIMEOUT = "timeout";
@@ -26,19 +26,19 @@ final class HttpParameters {
     static final String TTL = "ttl";
     static final String KEY = "key";
 
-    /** Parameters of every request for operations; {@link #context} reads them. */
+    /** Parameters common to all data endpoints, read by {@link #context}. */
     private static final List<String> OF_ALL_OPERATIONS = List.of(CONSISTENCY, TIMEOUT);
 
     private static final String BASE64URL = "base64url";
 
     private HttpParameters() {}
 
-    /** The parameters of an endpoint for operations: those of all, then its own. */
+    /** Returns the common parameters followed by the endpoint's own. */
     static List<String> ofOperations(String... own) {
         return Stream.concat(OF_ALL_OPERATIONS.stream(), Stream.of(own)).toList();
     }
 
-    /** The options of a request, from its query and headers. */
+    /** Parses the request options from the query and headers. */
     static RequestContext context(HttpCall call, HttpQuery.Parameters query) {
         return new RequestContext(
                 level(query),
@@ -52,7 +52,7 @@ final class HttpParameters {
         return query.text(CONSISTENCY).map(Levels::parse).orElse(null);
     }
 
-    /** From the request's arrival, on the monotonic clock. */
+    /** Returns the deadline on the monotonic clock, measured from the request's arrival. */
     static long deadlineNanos(HttpQuery.Parameters query, long arrivedNanos) {
         long millis = query.text(TIMEOUT).map(HttpParameters::timeout).orElse(Limits.DEFAULT_DEADLINE_MILLIS);
         return arrivedNanos + TimeUnit.MILLISECONDS.toNanos(millis);
@@ -70,31 +70,39 @@ final class HttpParameters {
         return millis.getAsLong();
     }
 
-    /** A time to live in milliseconds, 0 for none given. @param field as the client calls it */
+    /**
+     * Parses a TTL in milliseconds; returns 0 if it is absent.
+     *
+     * @param field the field name for error messages
+     */
     static long ttlMillis(String field, Optional<String> given) {
         if (given.isEmpty()) {
             return 0;
         }
         OptionalLong millis = HttpDuration.millis(given.get());
         if (millis.isEmpty() || millis.getAsLong() == 0) {
-            throw refusal(Reason.INVALID_TTL, field, given.get(), "more than 0, " + HttpDuration.FORM);
+            throw refusal(Reason.INVALID_TTL, field, given.get(), "greater than 0, " + HttpDuration.FORM);
         }
         return RequestRules.ttlMillis(field, millis.getAsLong());
     }
 
-    /** A key in a URL: percent-encoded UTF-8, or base64url when the query says so. */
+    /** Parses a key in a URL: percent-encoded UTF-8, or base64url if keyEncoding selects it. */
     static Key keyInUrl(String encoded, boolean plusIsBlank, HttpQuery.Parameters query) {
         return keyInUrl(KEY, encoded, plusIsBlank, query);
     }
 
-    /** @param field as the client calls it */
+    /** @param field the field name for error messages */
     static Key keyInUrl(String field, String encoded, boolean plusIsBlank, HttpQuery.Parameters query) {
         byte[] bytes = PercentDecoding.bytes(encoded, plusIsBlank)
-                .orElseThrow(() -> badKey(field, encoded, "percent-encoded, each % with two hex digits"));
+                .orElseThrow(() -> badKey(field, encoded, "percent-encoded, with two hex digits after each %"));
         return RequestRules.key(field, keyBytes(field, bytes, query.text(KEY_ENCODING)));
     }
 
-    /** A key in JSON. @param field as the client calls it */
+    /**
+     * Parses a key in a JSON body.
+     *
+     * @param field the field name for error messages
+     */
     static Key keyInJson(String field, String text, Optional<String> encoding) {
         return RequestRules.key(field, keyBytes(field, HttpJson.utf8(field, text), encoding));
     }
@@ -109,18 +117,22 @@ final class HttpParameters {
                 .orElseThrow(() -> badKey(
                         field,
                         Problem.BASE64URL.encodeToString(given),
-                        "UTF-8; a binary key is given as base64url with keyEncoding=base64url"));
+                        "valid UTF-8; send a binary key as base64url with keyEncoding=base64url"));
         if (!base64) {
             return given;
         }
         try {
             return Base64Text.decode(text);
         } catch (IllegalArgumentException e) {
-            throw badKey(field, text, "base64url (RFC 4648, section 5), as keyEncoding says");
+            throw badKey(field, text, "valid base64url (RFC 4648, section 5) to match keyEncoding");
         }
     }
 
-    /** A context token of an earlier answer, empty for none. @param field as the client calls it */
+    /**
+     * Parses a context token from an earlier response; returns an empty array if it is absent.
+     *
+     * @param field the field name for error messages
+     */
     static byte[] contextToken(String field, Optional<String> text) {
         if (text.isEmpty()) {
             return new byte[0];
@@ -132,7 +144,7 @@ final class HttpParameters {
                     Reason.INVALID_CONTEXT,
                     field,
                     text.get(),
-                    "the context of an earlier answer, unchanged (base64url)");
+                    "the unmodified context of an earlier response (base64url)");
         }
     }
 
@@ -146,7 +158,7 @@ final class HttpParameters {
                         field,
                         value,
                         rule,
-                        field + " '" + InvalidRequest.shorten(value) + "' is wrong: it must be " + rule)
+                        field + " '" + InvalidRequest.shorten(value) + "' is invalid: it must be " + rule)
                 .refused();
     }
 }

@@ -6,11 +6,11 @@ import io.kvcluster.node.rpc.Problem;
 import java.util.Locale;
 import java.util.Map;
 
-/** Problems as RFC 9457 JSON. */
+/** Encodes a {@link Problem} as RFC 9457 JSON. */
 final class HttpProblems {
     static final String CONTENT_TYPE = "application/problem+json";
 
-    /** Seconds; most of what passes by itself does so within a failure detection. */
+    /** Most transient errors clear within the failure detection time. */
     private static final String RETRY_AFTER_SECONDS = "1";
 
     private HttpProblems() {}
@@ -19,7 +19,7 @@ final class HttpProblems {
         return answer(problem, HttpJson.newObject());
     }
 
-    /** @param more members that follow those of the problem */
+    /** @param more fields to append to the problem */
     static HttpAnswer answer(Problem problem, ObjectNode more) {
         int status = problem.httpStatus();
         ObjectNode json = HttpJson.newObject();
@@ -31,13 +31,14 @@ final class HttpProblems {
         HttpAnswer answer = new HttpAnswer(status, CONTENT_TYPE, HttpJson.write(json), Map.of(), false);
         Object leader = problem.details().get(Problem.LEADER_ADDRESS);
         if (leader != null) {
-            return answer.with("X-KV-Leader", leader.toString()); // asked there, it succeeds at once
+            // no Retry-After: the client can retry at the leader immediately
+            return answer.with("X-KV-Leader", leader.toString());
         }
         boolean again = problem.effect() == Problem.Effect.NONE && problem.retryable();
         return again ? answer.with("Retry-After", RETRY_AFTER_SECONDS) : answer;
     }
 
-    /** The members that the results of a batch share with a problem of its own. */
+    /** Writes the fields common to problem responses and failed batch results. */
     static void write(Problem problem, ObjectNode json) {
         json.put("detail", problem.message());
         json.put("reason", problem.reason().name());

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The query, still encoded. A parameter that is unknown, or given twice, is refused and not ignored: a misspelt {@code
- * ?consistancy=quorum} would otherwise be answered at another level.
+ * The undecoded query string. Unknown and duplicate parameters are rejected; otherwise a typo such as {@code
+ * ?consistancy=quorum} would silently use the default consistency level.
  */
 record HttpQuery(String raw) {
     private static final int PARAMETERS = 16;
 
-    /** @param known by the endpoint, in the order in which errors list them */
+    /** @param known the allowed parameters, in the order in which error messages list them */
     Parameters read(List<String> known) {
         Map<String, String> given = new LinkedHashMap<>();
         if (raw.isEmpty()) {
@@ -36,7 +36,11 @@ record HttpQuery(String raw) {
             int equals = pair.indexOf('=');
             String name = text(pair, equals < 0 ? pair : pair.substring(0, equals));
             if (!known.contains(name)) {
-                throw refusal(name, "", "is not known here", known.isEmpty() ? "none" : String.join(", ", known));
+                throw refusal(
+                        name,
+                        "",
+                        "is not supported by this endpoint",
+                        known.isEmpty() ? "none" : String.join(", ", known));
             }
             if (given.put(name, equals < 0 ? "" : pair.substring(equals + 1)) != null) {
                 throw refusal(name, "", "is given more than once", "once");
@@ -48,7 +52,7 @@ record HttpQuery(String raw) {
     private static String text(String pair, String encoded) {
         return PercentDecoding.bytes(encoded, true)
                 .flatMap(PercentDecoding::utf8)
-                .orElseThrow(() -> refusal(pair, "", "is no percent-encoded UTF-8", "percent-encoded UTF-8"));
+                .orElseThrow(() -> refusal(pair, "", "is not valid percent-encoded UTF-8", "percent-encoded UTF-8"));
     }
 
     private static RefusedException refusal(String name, String value, String what, String limit) {
@@ -62,14 +66,14 @@ record HttpQuery(String raw) {
                 .refused();
     }
 
-    /** Parameters that are known and given once. */
+    /** Validated parameters: each is known and occurs once. */
     record Parameters(Map<String, String> encoded) {
-        /** Decoded; '+' is a blank, as forms and libraries write it. */
+        /** Returns the decoded value. '+' is a space, as in form encoding. */
         Optional<String> text(String name) {
             return Optional.ofNullable(encoded.get(name)).map(value -> HttpQuery.text(name, value));
         }
 
-        /** Still percent-encoded. */
+        /** Returns the percent-encoded value. */
         Optional<String> raw(String name) {
             return Optional.ofNullable(encoded.get(name));
         }

@@ -9,13 +9,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The bytes of one HTTP/1 connection, with what Helidon does not read made into what it reads: request lines of HTTP/1.0 and
- * with an absolute target (RFC 9112, 3.2.2), chunk extensions and trailers (7.1). A large chunk is shown as several small
- * ones, so that none is gathered whole before its bytes are counted. Owned by the connection's thread.
+ * Rewrites the input of an HTTP/1 connection into the subset that Helidon supports. It handles HTTP/1.0 request lines,
+ * absolute-form targets (RFC 9112, 3.2.2), and chunk extensions and trailers (7.1). Large chunks are split, so that
+ * none is fully buffered before admission control counts its bytes. Confined to the connection's thread.
  */
 final class HttpReader extends DataReader {
     private static final int SLICE = 64 * 1024;
-    /** A chunk's size with its extensions, or all trailers together. */
+    /** Maximum length of a chunk-size line with its extensions, and of all trailers combined. */
     private static final int LINE_BYTES = 16 * 1024;
 
     private static final String OLD = " HTTP/1.0";
@@ -29,7 +29,7 @@ final class HttpReader extends DataReader {
     private boolean afterSlice;
     private boolean afterLastChunk;
 
-    @SuppressWarnings("removal") // what is to go is that others may extend it; the version of Helidon is fixed
+    @SuppressWarnings("removal") // subclassing DataReader is deprecated; the Helidon version is pinned
     HttpReader(DataReader connection) {
         super(() -> {
             connection.ensureAvailable();
@@ -37,12 +37,12 @@ final class HttpReader extends DataReader {
         });
     }
 
-    /** Whether the last request line was one of HTTP/1.0. */
+    /** Returns true if the last request line was HTTP/1.0. */
     boolean isOldVersion() {
         return old;
     }
 
-    /** Request lines are read so, and the values of some headers. */
+    /** Helidon calls this to read request lines and some header values. */
     @Override
     public byte[] readBytes(int length) {
         byte[] bytes = super.readBytes(length);
@@ -86,7 +86,7 @@ final class HttpReader extends DataReader {
         return normal.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Helidon reads so the line with a chunk's size, and the empty one after the last chunk. */
+    /** Helidon calls this to read each chunk-size line and the empty line after the last chunk. */
     @Override
     public String readLine() {
         if (afterLastChunk) {
@@ -110,7 +110,7 @@ final class HttpReader extends DataReader {
         chunkLeft = Integer.parseInt(size, 16);
         afterLastChunk = chunkLeft == 0;
         if (chunkLeft > RpcLimits.BODY_BYTES) {
-            // Helidon refuses it before it reads any of it.
+            // Helidon rejects the oversized chunk before reading it.
             return size;
         }
         return slice();
@@ -141,7 +141,7 @@ final class HttpReader extends DataReader {
         return data;
     }
 
-    /** After a chunk Helidon skips its line end; after a slice of one there is none. */
+    /** Helidon skips the CRLF after each chunk. A split chunk has one only after its last slice. */
     @Override
     public void skip(int bytes) {
         if (afterSlice) {

@@ -11,8 +11,8 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Outcomes as JSON. Versions are strings: they use more of their 64 bits than a JSON number keeps in JavaScript (protobuf's own
- * JSON writes them so too).
+ * Encodes outcomes as JSON. Versions are strings, as in protobuf's JSON mapping, because JavaScript numbers cannot
+ * represent 64-bit integers.
  */
 final class HttpResults {
     private HttpResults() {}

@@ -12,13 +12,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints, each with what answers it: a new one is a row here, its class, and its part of openapi.json. HEAD is served wherever GET is. */
+/**
+ * The routing table. A new endpoint needs an entry here, a handler, and an entry in openapi.json. Every GET route also
+ * serves HEAD.
+ */
 final class HttpRoutes {
     interface Endpoint {
         HttpAnswer answer(HttpCall call);
     }
 
-    /** @param path exact, or a prefix when it ends with {key} */
+    /** @param path an exact path, or a prefix followed by {key} */
     private record Route(String method, String path, String about, Endpoint endpoint) {
         boolean serves(String rawPath) {
             return path.endsWith(KEY)
@@ -48,34 +51,31 @@ final class HttpRoutes {
                 new Route("GET", "/kv/{key}", "read a value", kv::get),
                 new Route("PUT", "/kv/{key}", "write a value", kv::put),
                 new Route("DELETE", "/kv/{key}", "delete a value", kv::delete),
-                new Route("GET", "/kv", "read a value (?key=); tells whether it was found", forms::find),
-                new Route("PUT", "/kv", "write a value, with its key in the body", forms::write),
-                new Route("POST", "/write", "the same", forms::write),
-                new Route("GET", "/read/{key}", "read a value; tells whether it was found", forms::read),
-                new Route(
-                        "POST",
-                        "/batch",
-                        "independent operations, each with its own result; no transaction",
-                        batch::post),
+                new Route("GET", "/kv", "read a value by ?key=; the response includes a found field", forms::find),
+                new Route("PUT", "/kv", "write a value, with the key in the body", forms::write),
+                new Route("POST", "/write", "write a value, with the key in the body", forms::write),
+                new Route("GET", "/read/{key}", "read a value; the response includes a found field", forms::read),
+                new Route("POST", "/batch", "run independent operations (not a transaction)", batch::post),
                 new Route(
                         "GET",
                         "/keys",
-                        "the cluster's keys by ?prefix=, or those of this node's replica of a ?partition=, by page",
+                        "list the cluster's keys by ?prefix=, or the keys in this node's replica of a ?partition=",
                         keys::get),
-                new Route("GET", "/mapping", "where a key lives (?key=)", cluster::mapping),
-                new Route("GET", "/nodes", "the members as this node sees them", cluster::nodes),
-                new Route("GET", "/ring", "the ring that this node uses", cluster::ring),
-                new Route("GET", "/health", "how this node is; 503 when not ready", node::ready),
-                new Route("GET", "/health/live", "503 when a restart is needed", node::live),
-                new Route("GET", "/health/ready", "503 when clients should ask another node", node::ready),
+                new Route("GET", "/mapping", "get the partition and replicas of a ?key=", cluster::mapping),
+                new Route("GET", "/nodes", "list the members and their status as seen by this node", cluster::nodes),
+                new Route("GET", "/ring", "get this node's current ring", cluster::ring),
+                new Route("GET", "/health", "check node health; 503 if the node is not ready", node::ready),
+                new Route("GET", "/health/live", "liveness probe; 503 if the node needs a restart", node::live),
+                new Route(
+                        "GET", "/health/ready", "readiness probe; 503 if clients should use another node", node::ready),
+                new Route("GET", "/status", "get node health and replication settings", node::status),
+                new Route("GET", "/metrics", "get metrics in Prometheus or OpenMetrics format", node::metrics),
+                new Route("GET", "/openapi", "get the OpenAPI 3.1 document", openApi::document),
                 new Route(
                         "GET",
-                        "/status",
-                        "how this node is, and by which numbers the cluster replicates",
-                        node::status),
-                new Route("GET", "/metrics", "Prometheus and OpenMetrics text", node::metrics),
-                new Route("GET", "/openapi", "this interface as OpenAPI 3.1", openApi::document),
-                new Route("GET", "/", "this list", call -> node.index(call, this)));
+                        "/",
+                        "get the node's identity and the list of endpoints",
+                        call -> node.index(call, this)));
     }
 
     HttpAnswer answer(HttpCall call) {
@@ -108,7 +108,7 @@ final class HttpRoutes {
                 .orElse(null);
     }
 
-    /** True for what probes and scrapers ask: served also when this node takes no more requests of clients. */
+    /** Returns true for probe, status and metrics paths, which bypass admission control. */
     static boolean isAboutTheNode(String path) {
         return path.startsWith("/health") || path.equals("/metrics") || path.equals("/status");
     }
@@ -129,7 +129,7 @@ final class HttpRoutes {
                 "path",
                 call.path(),
                 paths,
-                "path '" + InvalidRequest.shorten(call.path()) + "' is not known; the paths are " + paths);
+                "path '" + InvalidRequest.shorten(call.path()) + "' does not exist; the available paths are " + paths);
         ObjectNode more = HttpJson.newObject();
         list(more.putArray("endpoints"));
         return HttpProblems.answer(Problem.of(refusal), more);
@@ -145,8 +145,8 @@ final class HttpRoutes {
                 "method",
                 call.method(),
                 allowed,
-                "method '" + InvalidRequest.shorten(call.method()) + "' is not served at this path; it must be one of "
-                        + allowed);
+                "method '" + InvalidRequest.shorten(call.method())
+                        + "' is not allowed for this path; it must be one of " + allowed);
         return HttpProblems.answer(Problem.of(refusal)).with("Allow", allowed);
     }
 }

@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** The HTTP port: the same operations as JSON, what the node knows, probes and metrics. Each request has its own virtual thread. */
+/**
+ * The HTTP server for the JSON API, cluster information, probes and metrics. Each request runs on its own virtual
+ * thread.
+ */
 public final class HttpServer {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
@@ -32,9 +35,9 @@ public final class HttpServer {
     }
 
     /**
-     * Listens when it returns.
+     * Starts the server, and returns when it is listening.
      *
-     * @throws IOException when the address cannot be bound
+     * @throws IOException if the address cannot be bound
      */
     public static HttpServer start(
             ListenAddresses addresses, RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins)
@@ -59,12 +62,12 @@ public final class HttpServer {
     private static WebServer listen(InetSocketAddress address, HttpGate gate) throws IOException {
         WebServer server = WebServer.builder()
                 .bindAddress(address)
-                // The root stops servers in its own order.
+                // The node controls the shutdown order.
                 .shutdownHook(false)
                 .featuresDiscoverServices(false)
                 .maxTcpConnections(RpcLimits.HTTP_CONNECTIONS)
                 .maxPayloadSize(RpcLimits.BODY_BYTES)
-                // Bodies are not decompressed: a small one could grow without end.
+                // Request decompression is disabled, because a small body could expand without limit.
                 .contentEncoding(encodings -> encodings.contentEncodingsDiscoverServices(false))
                 .connectionOptions(SocketOptions.builder()
                         .readTimeout(READ_TIMEOUT)
@@ -86,21 +89,24 @@ public final class HttpServer {
         return servers.getFirst().port();
     }
 
-    /** Requests under way. Any thread. */
+    /** Returns the number of in-flight requests. Thread-safe. */
     public int requests() {
         return admission.requests();
     }
 
-    /** Requests refused since start because too many, or too many bytes of them or of answers, were under way. Any thread. */
+    /**
+     * Returns the number of requests rejected by admission control or the response memory limit since startup.
+     * Thread-safe.
+     */
     public long overloaded() {
         return admission.refused() + responses.refused();
     }
 
     /**
-     * Takes no new requests of clients (503, SHUTTING_DOWN) but still answers probes, waits for those under way, at most so
-     * long, then closes. Blocks.
+     * Shuts down gracefully. Rejects new client requests (503, SHUTTING_DOWN) while still serving probes, blocks for up
+     * to the grace period until in-flight requests complete, then closes.
      *
-     * @return true when all were answered
+     * @return true if every request received a response
      */
     public boolean stop(Duration grace) throws InterruptedException {
         admission.close();

@@ -12,8 +12,8 @@ import io.kvcluster.node.wire.RefusedException;
 import java.util.List;
 
 /**
- * POST /write, PUT /kv, GET /read/{key} and GET /kv?key=: the requests of the small stores that many have learned with, as the same
- * operations. Their answers have the members that such programs look at, and all others too.
+ * Compatibility endpoints modelled on common tutorial key-value stores: POST /write, PUT /kv, GET /read/{key} and GET
+ * /kv?key=. They run the normal operations, and add the response fields that clients of such stores expect.
  */
 final class HttpShortForms {
     static final String READ_PREFIX = "/read/";

@@ -11,7 +11,7 @@ import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import java.util.List;
 
-/** Requests that Helidon refuses before {@link HttpGate} sees them, as problems like the others. */
+/** Formats requests that Helidon rejects before they reach {@link HttpGate} as ordinary problem responses. */
 final class HttpTransportProblems {
     private HttpTransportProblems() {}
 
@@ -34,7 +34,7 @@ final class HttpTransportProblems {
 
     private static InvalidRequest refusal(Status status, ServerRequestHeaders headers) {
         if (status.code() == Status.REQUEST_ENTITY_TOO_LARGE_413.code()) {
-            // It was a number, or it would have been another refusal.
+            // Content-Length is numeric here; a malformed one causes a different status.
             long length = headers.contentLength().orElse(RpcLimits.BODY_BYTES + 1L);
             return HttpBody.tooLarge(length).refusal();
         }
@@ -43,7 +43,7 @@ final class HttpTransportProblems {
                             Reason.NOT_BUILT,
                             "Transfer-Encoding",
                             String.join(", ", headers.all(HeaderNames.TRANSFER_ENCODING, List::of)),
-                            "chunked alone, or absent")
+                            "chunked or omitted")
                     .refusal();
         }
         if (headers.contains(HeaderNames.CONTENT_ENCODING)) {
@@ -51,7 +51,7 @@ final class HttpTransportProblems {
                             Reason.UNSUPPORTED_MEDIA_TYPE,
                             "Content-Encoding",
                             headers.get(HeaderNames.CONTENT_ENCODING).get(),
-                            "absent: bodies are not decompressed")
+                            "omitted, because compressed bodies are not supported")
                     .refusal();
         }
         return new InvalidRequest(
@@ -60,8 +60,7 @@ final class HttpTransportProblems {
                 "",
                 "HTTP/1.1, request line of " + RpcLimits.REQUEST_LINE_BYTES + " bytes, headers of "
                         + RpcLimits.HEADER_BYTES + " bytes",
-                "the request is no well-formed HTTP/1.1 request, or its request line has more than "
-                        + RpcLimits.REQUEST_LINE_BYTES + " bytes, or its headers have more than "
-                        + RpcLimits.HEADER_BYTES);
+                "the request is not valid HTTP/1.1, or its request line exceeds " + RpcLimits.REQUEST_LINE_BYTES
+                        + " bytes, or its headers exceed " + RpcLimits.HEADER_BYTES);
     }
 }

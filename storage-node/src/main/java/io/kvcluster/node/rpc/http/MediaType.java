@@ -10,10 +10,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The type of a body, by its header and by its first bytes.
+ * The media type of a body, with charset detection by header and byte order mark.
  *
- * @param name in lower case, empty when none is given
- * @param declared the charset as given, empty for none
+ * @param name the type in lower case; empty if absent
+ * @param declared the charset parameter; empty if absent
  */
 record MediaType(String name, String declared) {
     private static final int[][] MARKS = {{0xEF, 0xBB, 0xBF}, {0xFE, 0xFF}, {0xFF, 0xFE}};
@@ -21,7 +21,7 @@ record MediaType(String name, String declared) {
         StandardCharsets.UTF_8, StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE
     };
 
-    /** Names of types, parameters and charsets have no case (RFC 9110, 8.3). */
+    /** Type, parameter and charset names are case-insensitive (RFC 9110, 8.3). */
     static MediaType of(Optional<String> header) {
         String[] parts = header.orElse("").split(";", 16);
         String charset = "";
@@ -42,15 +42,16 @@ record MediaType(String name, String declared) {
         return name.equals("application/json") || name.endsWith("+json") || name.equals("text/json");
     }
 
-    /** Also what curl says of all that it sends with -d. */
+    /** Returns true for form types, including the default type of {@code curl -d}. */
     boolean isForm() {
         return name.equals("application/x-www-form-urlencoded") || name.equals("multipart/form-data");
     }
 
     /**
-     * The body as text, without its byte order mark: UTF-8 unless the mark or the type says otherwise.
+     * Decodes the body and strips its byte order mark. The charset comes from the mark, then the header, and defaults
+     * to UTF-8.
      *
-     * @throws io.kvcluster.node.wire.RefusedException for a charset that is not known here, and for bytes that are none of it
+     * @throws io.kvcluster.node.wire.RefusedException if the charset is unsupported or the body is not valid in it
      */
     String text(byte[] body) {
         int mark = mark(body);
@@ -65,12 +66,12 @@ record MediaType(String name, String declared) {
                     "body",
                     "",
                     charset.name(),
-                    "the body is no " + charset.name()
-                            + "; bytes are sent with Content-Type application/octet-stream, or in base64");
+                    "the body is not valid " + charset.name()
+                            + "; send binary data with Content-Type application/octet-stream, or as base64");
         }
     }
 
-    /** Whether it begins as a JSON object or array does; whatever follows. */
+    /** Returns true if the body starts like a JSON object or array. The rest is not checked. */
     boolean beginsAsJson(byte[] body) {
         int mark = mark(body);
         int from = mark < 0 ? 0 : MARKS[mark].length;
@@ -103,9 +104,9 @@ record MediaType(String name, String declared) {
                             Reason.UNSUPPORTED_MEDIA_TYPE,
                             "Content-Type",
                             declared,
-                            "utf-8, utf-16, iso-8859-1, and others by their registered names",
+                            "utf-8, utf-16, iso-8859-1 or another registered charset",
                             "charset '" + InvalidRequest.shorten(declared)
-                                    + "' of Content-Type is not known here; utf-8 always is")
+                                    + "' in Content-Type is not supported; use utf-8")
                     .refused();
         }
     }

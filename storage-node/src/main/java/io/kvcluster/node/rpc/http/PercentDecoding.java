@@ -7,11 +7,14 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Strict decoding of URLs (RFC 3986) and UTF-8 (no replacement characters: two keys must never become one). */
+/**
+ * Strict percent-decoding (RFC 3986) and UTF-8 decoding. Malformed input is never replaced, because that could map two
+ * keys to one.
+ */
 final class PercentDecoding {
     private PercentDecoding() {}
 
-    /** Empty when it is malformed: a '%' without two hex digits, or a character that must be encoded. */
+    /** Returns empty if the text has a '%' without two hex digits, or a character that must be encoded. */
     static Optional<byte[]> bytes(String raw, boolean plusIsBlank) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(raw.length());
         for (int i = 0; i < raw.length(); i++) {
@@ -34,12 +37,12 @@ final class PercentDecoding {
         return Optional.of(out.toByteArray());
     }
 
-    /** Unlike Character.digit, ASCII only. */
+    /** Unlike Character.digit, accepts only ASCII. */
     private static int hex(char c) {
         return c < 0x80 ? Character.digit(c, 16) : -1;
     }
 
-    /** Empty when the bytes are no well-formed UTF-8. */
+    /** Returns empty if the bytes are not valid UTF-8. */
     static Optional<String> utf8(byte[] bytes) {
         try {
             return Optional.of(StandardCharsets.UTF_8

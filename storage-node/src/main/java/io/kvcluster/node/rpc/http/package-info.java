@@ -1,6 +1,7 @@
 /**
- * HTTP and JSON ({@link io.kvcluster.node.rpc.http.HttpServer}). {@code HttpGate} takes requests from Helidon, {@code HttpRoutes}
- * is the table of endpoints, {@code openapi.json} describes them. A request waits for its outcome on its own virtual thread.
+ * The HTTP/JSON client API, served by {@link io.kvcluster.node.rpc.http.HttpServer}. {@link
+ * io.kvcluster.node.rpc.http.HttpGate} receives requests from Helidon, {@code HttpRoutes} dispatches them, and {@code
+ * openapi.json} documents the endpoints. Each request blocks on its own virtual thread until its outcome is available.
  */
 @NullMarked
 package io.kvcluster.node.rpc.http;

@@ -274,7 +274,7 @@ class GrpcBadInputTest {
                 "no operation",
                 Reason.INVALID_OPERATION,
                 "operations[1]",
-                List.of("names no operation", "get, put or delete"),
+                List.of("has no operation", "get, put or delete"),
                 getOf(KEY),
                 BatchOperation.getDefaultInstance());
         batch(

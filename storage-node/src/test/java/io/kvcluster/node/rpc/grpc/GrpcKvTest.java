@@ -275,7 +275,7 @@ class GrpcKvTest {
                 () -> repair.startRepair(
                         RepairRequest.newBuilder().addPartitions(2).build()));
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(error.getStatus().getDescription()).isEqualTo("partitions names 2: 0..1 is allowed");
+        assertThat(error.getStatus().getDescription()).isEqualTo("partitions contains 2, but each entry must be 0..1");
         assertThat(GrpcBadInputTest.info(error).getReason()).isEqualTo("INVALID_PARAMETER");
     }
 

@@ -817,7 +817,14 @@ class HttpBadInputTest {
                 "GET, HEAD, PUT, DELETE");
         bad(table, "wrong method of batch", "GET /batch", 405, Reason.METHOD_NOT_ALLOWED, "method", "'GET'", "POST");
         bad(table, "made-up method", "FROB /nodes", 405, Reason.METHOD_NOT_ALLOWED, "method", "'FROB'", "GET, HEAD");
-        bad(table, "blank in the request line", "GET /kv/a b", 400, Reason.INVALID_PARAMETER, "request", "well-formed");
+        bad(
+                table,
+                "blank in the request line",
+                "GET /kv/a b",
+                400,
+                Reason.INVALID_PARAMETER,
+                "request",
+                "not valid HTTP/1.1");
         bad(
                 table,
                 "request line too long",
@@ -841,7 +848,7 @@ class HttpBadInputTest {
                 400,
                 Reason.INVALID_PARAMETER,
                 "request",
-                "well-formed");
+                "not valid HTTP/1.1");
         bad(
                 table,
                 "length is no number",
@@ -849,7 +856,7 @@ class HttpBadInputTest {
                 400,
                 Reason.INVALID_PARAMETER,
                 "request",
-                "well-formed");
+                "not valid HTTP/1.1");
         bad(
                 table,
                 "length is negative",
@@ -857,7 +864,7 @@ class HttpBadInputTest {
                 400,
                 Reason.INVALID_PARAMETER,
                 "request",
-                "well-formed");
+                "not valid HTTP/1.1");
         bad(
                 table,
                 "length and chunks",
@@ -865,7 +872,7 @@ class HttpBadInputTest {
                 400,
                 Reason.INVALID_PARAMETER,
                 "request",
-                "well-formed");
+                "not valid HTTP/1.1");
         bad(
                 table,
                 "a transfer coding that is not known",
@@ -899,8 +906,15 @@ class HttpBadInputTest {
                 400,
                 Reason.INVALID_PARAMETER,
                 "request",
-                "well-formed");
-        bad(table, "method with a NUL", "G\u0000T /kv/a", 400, Reason.INVALID_PARAMETER, "request", "well-formed");
+                "not valid HTTP/1.1");
+        bad(
+                table,
+                "method with a NUL",
+                "G\u0000T /kv/a",
+                400,
+                Reason.INVALID_PARAMETER,
+                "request",
+                "not valid HTTP/1.1");
     }
 
     private static void listings(List<Bad> table) {
@@ -912,7 +926,7 @@ class HttpBadInputTest {
                 400,
                 Reason.INVALID_PARAMETER,
                 "prefix",
-                "without partition");
+                "omitted when partition is set");
         bad(
                 table,
                 "next that is none",
@@ -1065,7 +1079,7 @@ class HttpBadInputTest {
             http.send("GET / HTTP/9.9", new byte[0]);
             RawHttp.Response answer = http.response();
             assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.text()).contains("no well-formed HTTP/1.1 request");
+            assertThat(answer.text()).contains("the request is not valid HTTP/1.1");
             assertThat(http.isClosed()).isTrue();
         }
     }
