@@ -370,12 +370,12 @@ class GrpcBadInputTest {
                 "8388608");
         bad(
                 table,
-                "no protobuf",
+                "not a valid protobuf",
                 raw(new byte[] {(byte) 0xff, 1, 2, 3}, null),
                 Status.Code.INVALID_ARGUMENT,
                 Reason.INVALID_BODY,
                 "request",
-                "no protobuf");
+                "not a valid protobuf");
         bad(
                 table,
                 "half a message",
@@ -383,7 +383,7 @@ class GrpcBadInputTest {
                 Status.Code.INVALID_ARGUMENT,
                 Reason.INVALID_BODY,
                 "request",
-                "no protobuf");
+                "not a valid protobuf");
         bad(
                 table,
                 "empty message",

@@ -296,7 +296,7 @@ class HttpBadInputTest {
                 "'61s'",
                 "60s");
         bad(table, "ttl without unit", "PUT /kv/a?ttl=60", 400, Reason.INVALID_TTL, "ttl", "'60'", "e.g. 2s");
-        bad(table, "ttl of nothing", "PUT /kv/a?ttl=0s", 400, Reason.INVALID_TTL, "ttl", "'0s'", "more than 0");
+        bad(table, "ttl of nothing", "PUT /kv/a?ttl=0s", 400, Reason.INVALID_TTL, "ttl", "'0s'", "greater than 0");
         bad(
                 table,
                 "ttl too long",
@@ -339,7 +339,7 @@ class HttpBadInputTest {
                 Reason.INVALID_CONTEXT,
                 "X-KV-Context",
                 "'a=b'",
-                "earlier answer");
+                "earlier response");
         bad(
                 table,
                 "context too long",
@@ -375,24 +375,30 @@ class HttpBadInputTest {
                 Reason.NOT_ACCEPTABLE,
                 "Accept",
                 "'text/html, application/json;q=0'",
-                "application/json, application/octet-stream");
+                "application/json or application/octet-stream");
     }
 
     private static void bodies(List<Bad> table) {
         put(table, "empty body", "", Reason.INVALID_BODY, "body", "empty");
         put(
                 table,
-                "no JSON",
+                "not valid JSON",
                 "value1",
                 Reason.INVALID_BODY,
                 "body",
-                "no JSON",
+                "not valid JSON",
                 "line 1",
                 "Content-Type: application/octet-stream",
                 "{\"value\":");
-        put(table, "form-encoded", "value=value1", Reason.INVALID_BODY, "body", "no JSON");
-        put(table, "half of a JSON object", "{\"value\":\"a\"", Reason.INVALID_BODY, "body", "no JSON");
-        put(table, "two JSON objects", "{\"value\":\"a\"}{\"value\":\"b\"}", Reason.INVALID_BODY, "body", "no JSON");
+        put(table, "form-encoded", "value=value1", Reason.INVALID_BODY, "body", "not valid JSON");
+        put(table, "half of a JSON object", "{\"value\":\"a\"", Reason.INVALID_BODY, "body", "not valid JSON");
+        put(
+                table,
+                "two JSON objects",
+                "{\"value\":\"a\"}{\"value\":\"b\"}",
+                Reason.INVALID_BODY,
+                "body",
+                "not valid JSON");
         put(table, "JSON array", "[\"a\"]", Reason.INVALID_BODY, "body", "an array", "JSON object");
         put(table, "JSON null", "null", Reason.INVALID_BODY, "body", "null", "JSON object");
         put(table, "no value", "{}", Reason.INVALID_BODY, "body.value", "body.value is missing", "string");
@@ -444,7 +450,7 @@ class HttpBadInputTest {
                 "{\"value\":" + "[".repeat(5000) + "]".repeat(5000) + "}",
                 Reason.INVALID_BODY,
                 "body",
-                "no JSON");
+                "not valid JSON");
         put(
                 table,
                 "context is a number",
@@ -518,7 +524,7 @@ class HttpBadInputTest {
                 Reason.INVALID_PARAMETER,
                 "Content-Range",
                 "bytes 0-2/9",
-                "whole");
+                "partial writes are not supported");
         bad(
                 table,
                 "compressed body",
@@ -527,7 +533,7 @@ class HttpBadInputTest {
                 415,
                 Reason.UNSUPPORTED_MEDIA_TYPE,
                 "Content-Encoding",
-                "not decompressed");
+                "compressed bodies are not supported");
         String long1 = "{\"value\":\"" + "v".repeat(Limits.VALUE_BYTES + 1) + "\"}";
         bad(
                 table,
@@ -610,7 +616,7 @@ class HttpBadInputTest {
                 Reason.UNSUPPORTED_MEDIA_TYPE,
                 "Content-Encoding",
                 "'gzip'",
-                "not decompressed");
+                "compressed bodies are not supported");
         bad(
                 table,
                 "one chunk declared huge, never sent",
@@ -628,7 +634,7 @@ class HttpBadInputTest {
                 400,
                 Reason.INVALID_BODY,
                 "body",
-                "GET takes no body");
+                "GET requests must not have a body");
         bad(
                 table,
                 "body of a delete",
@@ -637,7 +643,7 @@ class HttpBadInputTest {
                 400,
                 Reason.INVALID_BODY,
                 "body",
-                "DELETE takes no body");
+                "DELETE requests must not have a body");
         bad(
                 table,
                 "malformed chunks",
@@ -935,7 +941,7 @@ class HttpBadInputTest {
                 Reason.INVALID_PARAMETER,
                 "next",
                 "'??'",
-                "page before");
+                "previous page");
         bad(
                 table,
                 "prefix longer than any key",
@@ -961,7 +967,7 @@ class HttpBadInputTest {
                 Reason.INVALID_PARAMETER,
                 "partition",
                 "'-1'",
-                "whole number");
+                "non-negative integer");
         bad(
                 table,
                 "listing of a partition beyond any",
@@ -1087,7 +1093,7 @@ class HttpBadInputTest {
     private static void shortForms(List<Bad> table, String method, String path) {
         String at = method + " " + path + ": ";
         form(table, at + "no body", method, path, "", Reason.INVALID_BODY, "body", "the body is empty");
-        form(table, at + "no JSON", method, path, "key=a", Reason.INVALID_BODY, "body", "no JSON");
+        form(table, at + "not valid JSON", method, path, "key=a", Reason.INVALID_BODY, "body", "not valid JSON");
         form(table, at + "an array", method, path, "[]", Reason.INVALID_BODY, "body", "an array", "a JSON object");
         form(table, at + "no key", method, path, "{\"value\":\"v\"}", Reason.INVALID_BODY, "body.key", "is missing");
         form(table, at + "no value", method, path, "{\"key\":\"k\"}", Reason.INVALID_BODY, "body.value", "is missing");
