@@ -1,4 +1,5 @@
-# An overlay on the pods: resources, node selection and an environment of their own. The storage container is named storage-node.
+# Customizes the pods with podTemplate: an annotation, resources and the termination grace period.
+# The storage container is named storage-node.
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster
 metadata:

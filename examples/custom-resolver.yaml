@@ -1,4 +1,5 @@
-# Concurrent values become one by a resolver of your own (docs/resolver.md): here examples/resolver, its jar in a ConfigMap.
+# Merges concurrent values with a custom resolver (see docs/guides/resolver.md).
+# This example mounts the JAR of examples/resolver from a ConfigMap:
 #   kubectl create configmap my-resolvers --from-file=lines-union.jar=examples/resolver/target/example-resolver.jar
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster

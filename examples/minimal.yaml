@@ -1,4 +1,4 @@
-# Everything by default: three pods, three copies, quorums of two, 64 partitions, 10Gi volumes, no zones.
+# All defaults: three pods, replication factor 3, read and write quorums of 2, 64 partitions, 10Gi volumes, no zones.
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster
 metadata:

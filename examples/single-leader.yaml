@@ -1,6 +1,7 @@
-# One member takes all writes, and each write is acknowledged when two members hold it. Followers serve reads, refuse writes and say who the
-# leader is. `kubectl get kvc` shows it; kubectl patch kvc demo --type merge -p '{"spec":{"quorums":{"write":3}}}' changes the copies in use.
-# The Service demo-leader accepts every write.
+# One member accepts all writes and acknowledges each once two members have it. Followers serve reads, and reject
+# writes with the name of the leader. The Service demo-leader accepts every write, and "kubectl get kvc" shows the leader.
+# To change the write quorum while the cluster is serving:
+#   kubectl patch kvc demo --type merge -p '{"spec":{"quorums":{"write":3}}}'
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster
 metadata:

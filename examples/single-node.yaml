@@ -1,4 +1,4 @@
-# One pod, one copy: for development. The disk of the pod is the only place where the data is.
+# One pod without replication, for development. Losing the pod's volume loses the data.
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster
 metadata:

@@ -1,4 +1,4 @@
-# Five pods in one zone, three copies of each key; quorum reads for requests that name no level, all concurrent writes kept.
+# Five pods without zones, replication factor 3. Requests default to level quorum, and concurrent writes are kept as siblings.
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster
 metadata:

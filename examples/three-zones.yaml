@@ -1,4 +1,4 @@
-# Three copies of each key, one in each of three zones: any zone may be lost without losing reads, writes or data.
+# Three replicas of each key, one per zone. The cluster keeps its data and serves reads and writes if any one zone is lost.
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster
 metadata:

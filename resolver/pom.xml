@@ -8,5 +8,5 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>resolver</artifactId>
-  <description>What users implement to merge concurrent values themselves, and the kit that checks their laws.</description>
+  <description>The interface for custom conflict resolvers, and a test kit for implementations.</description>
 </project>

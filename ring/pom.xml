@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>ring</artifactId>
-  <description>All that is pure about the ring: key to partition, the validated Ring, its JSON form, placement.</description>
+  <description>Ring logic without I/O: key partitioning, validation, the JSON form, placement and ring changes.</description>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>

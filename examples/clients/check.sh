@@ -1,5 +1,6 @@
 #!/bin/sh
-# Makes the code of kv.proto for Python and Go, and runs the examples' tests. With SERVER=host:50051 the examples themselves, too.
+# Generates Python and Go code from kv.proto and runs the examples' tests.
+# With SERVER=host:50051, also runs the examples against that server.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 proto=$here/../../proto/src/main/protobuf

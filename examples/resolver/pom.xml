@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>example-resolver</artifactId>
-  <description>A resolver as a user would write it: the union of the lines of two values.</description>
+  <description>An example conflict resolver that merges two values into the union of their lines.</description>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>resolver</artifactId><version>${project.version}</version></dependency>
   </dependencies>

@@ -1,6 +1,6 @@
-// Writes and reads over gRPC, repeats a write only when that does no harm, and counts without losing a step.
+// A gRPC client that writes and reads a key, retries writes only when that is safe, and increments a counter atomically.
 //
-//	make -C ../../.. examples-check   # makes the package kvpb from kv.proto
+//	make -C ../../.. examples-check   # generates the package kvpb from kv.proto
 //	go run . localhost:50051
 package main
 
@@ -21,10 +21,10 @@ import (
 	"example.com/kv/kvpb"
 )
 
-// errOutcomeUnknown means that the write may have been applied, or may be yet.
+// errOutcomeUnknown means that the write may have been applied, or may still be applied later.
 var errOutcomeUnknown = errors.New("the write may have been applied")
 
-// errorInfo is what the node itself said of the failure; nil when a library or a proxy made the error.
+// errorInfo returns the node's error details, or nil if the error came from a library or a proxy.
 func errorInfo(err error) *errdetails.ErrorInfo {
 	for _, detail := range status.Convert(err).Details() {
 		if info, ok := detail.(*errdetails.ErrorInfo); ok && info.Domain == "kvcluster.io" {
@@ -34,8 +34,8 @@ func errorInfo(err error) *errdetails.ErrorInfo {
 	return nil
 }
 
-// put returns the version of the write. It repeats a write that was certainly not applied. One that may have been is repeated only
-// when nobody else writes the key: a second time it would undo what another client wrote in between.
+// put returns the version of the write. It retries a write that was definitely not applied. A write with an unknown
+// outcome is retried only if this client is the key's only writer, because the retry could overwrite another client's write.
 func put(ctx context.Context, kv kvpb.KvServiceClient, key, value []byte, onlyWriter bool) (uint64, error) {
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 		try, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -60,11 +60,11 @@ func put(ctx context.Context, kv kvpb.KvServiceClient, key, value []byte, onlyWr
 	}
 }
 
-// add adds to a number that any client may change, and returns the sum. The write is applied only if the key still has the version that
-// was read (compare-and-set); else it is begun anew.
+// add increments a counter that other clients may also update, and returns the new value. The write is conditional on the
+// version that was read (compare-and-set), and add starts over if the key has changed.
 func add(ctx context.Context, kv kvpb.KvServiceClient, key []byte, amount int) (int, error) {
 	for {
-		version, total := uint64(0), amount // 0: only if there is no value
+		version, total := uint64(0), amount // version 0 requires the key to be absent
 		found, err := kv.Get(ctx, &kvpb.GetRequest{Key: key, Consistency: kvpb.Consistency_STRONG})
 		if err == nil {
 			number, err := strconv.Atoi(string(found.Value))

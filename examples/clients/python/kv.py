@@ -1,4 +1,4 @@
-"""Writes and reads over gRPC, repeats a write only when that does no harm, and counts without losing a step.
+"""A gRPC client that writes and reads a key, retries writes only when that is safe, and increments a counter atomically.
 
     pip install grpcio grpcio-tools grpcio-status
     python -m grpc_tools.protoc -I proto --python_out=. --grpc_python_out=. kvcluster/v1/kv.proto kvcluster/v1/ring.proto
@@ -15,11 +15,11 @@ from kvcluster.v1 import kv_pb2, kv_pb2_grpc
 
 
 class OutcomeUnknown(Exception):
-    """The write may have been applied, or may be yet."""
+    """The write may have been applied, or may still be applied later."""
 
 
 def error_info(error):
-    """What the node itself said of the failure; None when a library or a proxy made the error."""
+    """Returns the node's error details, or None if the error came from a library or a proxy."""
     status = rpc_status.from_call(error)
     for detail in status.details if status else ():
         info = error_details_pb2.ErrorInfo()
@@ -31,8 +31,8 @@ def error_info(error):
 def put(kv, key, value, only_writer=False, patience=10.0):
     """Returns the version of the write.
 
-    A write that was certainly not applied is repeated. One that may have been is repeated only when nobody else writes the key:
-    a second time it would undo what another client wrote in between.
+    Retries a write that was definitely not applied. A write with an unknown outcome is retried only if this client is the
+    key's only writer, because the retry could overwrite another client's write.
     """
     end = time.monotonic() + patience
     pause = 0.05
@@ -54,9 +54,9 @@ def put(kv, key, value, only_writer=False, patience=10.0):
 
 
 def add(kv, key, amount, patience=10.0):
-    """Adds to a number that any client may change, and returns the sum.
+    """Increments a counter that other clients may also update, and returns the new value.
 
-    The write is applied only if the key still has the version that was read (compare-and-set); else it is begun anew.
+    The write is conditional on the version that was read (compare-and-set). Starts over if the key has changed.
     """
     end = time.monotonic() + patience
     while True:
@@ -68,7 +68,7 @@ def add(kv, key, amount, patience=10.0):
             info = error_info(error)
             if info is None or info.reason != "NOT_FOUND":
                 raise
-            version, total = 0, amount  # 0: only if there is no value
+            version, total = 0, amount  # version 0 requires the key to be absent
         write = kv_pb2.PutRequest(key=key, value=str(total).encode(), consistency=kv_pb2.STRONG, if_version=version)
         try:
             kv.Put(write, timeout=left)

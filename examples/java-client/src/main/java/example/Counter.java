@@ -12,9 +12,8 @@ import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 
 /**
- * Counts a number up that other clients count, too: no step is lost, because a write is applied only if the number is still the one that was
- * read.
- *
+ * Increments a counter that other clients also update. No increment is lost, because each write is conditional on the
+ * version that was read (compare-and-set).
  * <pre>KV_SERVER=localhost:50051 java -cp 'target/classes:target/lib/*' example.Counter</pre>
  */
 public final class Counter {
@@ -30,7 +29,7 @@ public final class Counter {
         }
     }
 
-    /** @throws IllegalStateException when the step was not counted, or may have been */
+    /** @throws IllegalStateException if the increment failed or its outcome is unknown */
     static long increment(KvClient client, ByteString key) {
         while (true) {
             long next;
@@ -51,7 +50,7 @@ public final class Counter {
                     return next;
                 }
                 case ConditionalOutcome.Ended(WriteOutcome outcome) -> throw new IllegalStateException(outcome.toString());
-                case ConditionalOutcome.Mismatch _ -> {} // another client was faster: look again
+                case ConditionalOutcome.Mismatch _ -> {} // Another client wrote first; retry.
             }
         }
     }

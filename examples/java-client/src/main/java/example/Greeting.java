@@ -24,7 +24,7 @@ public final class Greeting {
         ByteString value = ByteString.copyFromUtf8("hello from Java");
         RequestOptions quorum = RequestOptions.DEFAULT.at(Level.QUORUM);
         boolean done;
-        // One client is enough for a process; any thread may use it.
+        // The client is thread-safe, so one instance per process is enough.
         try (KvClient client = KvClient.connect(config)) {
             done = switch (client.put(key, value, quorum)) {
                 case WriteOutcome.Applied applied -> {
@@ -32,18 +32,18 @@ public final class Greeting {
                     yield true;
                 }
                 case WriteOutcome.NotApplied refused -> {
-                    System.out.println("not stored, and never will be: " + refused.message());
+                    System.out.println("write not applied: " + refused.message());
                     yield false;
                 }
                 case WriteOutcome.Unknown unknown -> {
-                    System.out.println("may have been stored, read before you decide: " + unknown.message());
+                    System.out.println("write outcome unknown; read the key before retrying: " + unknown.message());
                     yield false;
                 }
             };
             switch (client.get(key, quorum)) {
                 case GetOutcome.Found found -> System.out.println(found.value().toStringUtf8());
-                case GetOutcome.NotFound _ -> System.out.println("no value");
-                case GetOutcome.Failed failed -> System.out.println("could not be read: " + failed.message());
+                case GetOutcome.NotFound _ -> System.out.println("key not found");
+                case GetOutcome.Failed failed -> System.out.println("read failed: " + failed.message());
             }
         }
         System.exit(done ? 0 : 1);

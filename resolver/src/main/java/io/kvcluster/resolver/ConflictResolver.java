@@ -1,25 +1,30 @@
 package io.kvcluster.resolver;
 
 /**
- * Merges two values of one key that were written without knowledge of each other. Found by {@link java.util.ServiceLoader} in the
- * jars of the nodes' resolver directory, and used by clusters with {@code conflictResolution: Custom} and its {@link #name}.
+ * Merges two concurrently written values of one key. Nodes load implementations with {@link java.util.ServiceLoader}
+ * from the JARs in their resolver directory. A cluster selects one with {@code conflictResolution: Custom} and the
+ * resolver's {@link #name}.
  *
- * <p>{@link #merge} must be commutative, associative, idempotent and deterministic: nodes meet values in any order, some of them
- * twice, each in its own process. {@link ResolverLaws} checks that. It sees values only, never deletes: a value that is concurrent
- * with a delete stays.
+ * <p>{@link #merge} must be commutative, associative, idempotent and deterministic, because each node merges values
+ * independently, in any order and sometimes more than once. {@link ResolverLaws} tests these properties. Deletes are
+ * never passed to a resolver: a value that is concurrent with a delete is kept.
  *
- * <p>A node calls it on threads of its own, several at a time, and waits for a bounded time. When it throws, is too slow, or its result
- * is larger than a value may be, clients get the values side by side, as under {@code Siblings}, and the node counts it.
+ * <p>Implementations must be thread-safe. A node calls the resolver on dedicated threads, with a timeout. If the call
+ * throws, times out or exceeds the maximum value size, the node counts a failure and returns the values to clients as
+ * siblings.
  */
 public interface ConflictResolver {
-    /** By which the spec names it: 1 to 63 of a-z, 0-9 and -, beginning and ending with a letter or digit. Always the same. */
+    /**
+     * Returns the constant name by which {@code spec.resolver} selects this resolver: 1 to 63 characters from a-z, 0-9
+     * and -, beginning and ending with a letter or digit.
+     */
     String name();
 
     /**
-     * The value that stands for both.
+     * Merges two values. All arrays are copies and may be modified.
      *
-     * @param key the bytes of the key; all arrays are copies, to be changed at will
-     * @return at most 1 MiB; may be one of the arguments
+     * @param key the key's bytes
+     * @return the merged value, at most 1 MiB; may be one of the arguments
      */
     byte[] merge(byte[] key, byte[] left, byte[] right);
 }

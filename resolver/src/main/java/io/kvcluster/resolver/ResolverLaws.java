@@ -9,14 +9,15 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Checks the laws of a {@link ConflictResolver} on random values; for a resolver's own tests.
- *
+ * Tests on random values that a {@link ConflictResolver} is commutative, associative, idempotent and deterministic. Use
+ * it in the resolver's unit tests:
  * <pre>{@code
  * ResolverLaws.of(new CartResolver()).values(random -> anyCart(random)).check();
  * }</pre>
  *
- * The values should be such as applications write, few enough that equal and overlapping ones meet often. A law that does not hold ends
- * the check with an {@link AssertionError} that names the law, the values in hex, and the seed that makes them again. Immutable.
+ * <p>Generate realistic values from a small domain, so that equal and overlapping values occur often. A violation
+ * throws an {@link AssertionError} with the law, the values in hex and the seed that reproduces them. Instances are
+ * immutable.
  */
 public final class ResolverLaws {
     private static final int CASES = 1_000;
@@ -34,16 +35,16 @@ public final class ResolverLaws {
         this.seed = seed;
     }
 
-    /** Of one resolver, on short arrays of any bytes, 1,000 cases, always the same ones. */
+    /** Creates a check with 1,000 cases of short random byte arrays and a fixed seed. */
     public static ResolverLaws of(ConflictResolver resolver) {
         return new ResolverLaws(Objects.requireNonNull(resolver), ResolverLaws::anyBytes, CASES, 1);
     }
 
     /**
-     * Of the resolver that {@link ServiceLoader} finds under this name, as a node would: so the check meets the jar's
-     * {@code META-INF/services} too.
+     * Creates a check for the resolver that {@link ServiceLoader} finds under this name. Nodes load resolvers the same
+     * way, so this also tests the JAR's {@code META-INF/services} entry.
      *
-     * @throws AssertionError when there is not exactly one
+     * @throws AssertionError unless exactly one resolver has the name
      */
     public static ResolverLaws ofInstalled(String name) {
         var found = ServiceLoader.load(ConflictResolver.class).stream()
@@ -52,18 +53,18 @@ public final class ResolverLaws {
                 .toList();
         if (found.size() != 1) {
             throw new AssertionError(found.size() + " resolvers named " + name
-                    + " are installed, but there must be one: see META-INF/services/"
+                    + " are installed, but exactly one is required; see META-INF/services/"
                     + ConflictResolver.class.getName());
         }
         return of(found.getFirst());
     }
 
-    /** On values of this maker: it must take all chance from its argument. */
+    /** Returns a copy that uses this value generator. The generator must take all randomness from its argument. */
     public ResolverLaws values(Function<RandomGenerator, byte[]> maker) {
         return new ResolverLaws(resolver, Objects.requireNonNull(maker), cases, seed);
     }
 
-    /** So many triples of values, at least 1. */
+    /** Returns a copy that tests this number of value triples, at least 1. */
     public ResolverLaws cases(int number) {
         if (number < 1) {
             throw new IllegalArgumentException("cases is " + number + ", but must be at least 1");
@@ -71,23 +72,27 @@ public final class ResolverLaws {
         return new ResolverLaws(resolver, values, number, seed);
     }
 
-    /** Other values; the seed of a failure makes its values again. */
+    /** Returns a copy that uses this seed. Pass the seed from a failure message to reproduce the failure. */
     public ResolverLaws seed(long other) {
         return new ResolverLaws(resolver, values, cases, other);
     }
 
-    /** @throws AssertionError for the first law that does not hold */
+    /**
+     * Runs the check.
+     *
+     * @throws AssertionError for the first law that is violated
+     */
     public void check() {
         if (!resolver.name().matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")) {
             throw new AssertionError("the name '" + resolver.name()
-                    + "' must be 1 to 63 of a-z, 0-9 and -, beginning and ending with a letter or digit");
+                    + "' must be 1 to 63 characters from a-z, 0-9 and -, beginning and ending with a letter or digit");
         }
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < cases; i++) {
             byte[] a = values.apply(random);
             byte[] b = values.apply(random);
             byte[] c = values.apply(random);
-            // as a node meets them: the result of a merge is merged again
+            // Nodes merge the results of earlier merges, so the laws are checked on merged values too.
             byte[] ab = merge(a, b);
             same("deterministic: merge(a, b) twice", merge(a, b), ab, a, b, c);
             same("commutative: merge(b, a) = merge(a, b)", merge(b, a), ab, a, b, c);
@@ -105,7 +110,8 @@ public final class ResolverLaws {
 
     private byte[] merge(byte[] left, byte[] right) {
         try {
-            return Objects.requireNonNull(resolver.merge(KEY.clone(), left.clone(), right.clone()), "merge gave null");
+            return Objects.requireNonNull(
+                    resolver.merge(KEY.clone(), left.clone(), right.clone()), "merge returned null");
         } catch (RuntimeException thrown) {
             throw new AssertionError(
                     "merge must not throw, but did for " + hex(left) + " and " + hex(right) + " (seed " + seed + ")",
@@ -115,8 +121,8 @@ public final class ResolverLaws {
 
     private void same(String law, byte[] one, byte[] other, byte[] a, byte[] b, byte[] c) {
         if (!Arrays.equals(one, other)) {
-            throw new AssertionError("not " + law + ": " + hex(one) + " against " + hex(other) + " with a=" + hex(a)
-                    + " b=" + hex(b) + " c=" + hex(c) + " (seed " + seed + ")");
+            throw new AssertionError("not " + law + ": " + hex(one) + " differs from " + hex(other) + " with a="
+                    + hex(a) + " b=" + hex(b) + " c=" + hex(c) + " (seed " + seed + ")");
         }
     }
 

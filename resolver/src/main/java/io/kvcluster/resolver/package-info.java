@@ -1,7 +1,7 @@
 /**
- * What a user implements to merge concurrent values by a rule of the application: {@link io.kvcluster.resolver.ConflictResolver},
- * and {@link io.kvcluster.resolver.ResolverLaws}, the kit that checks an implementation in the user's own tests. Depends on the JDK
- * alone, so that a resolver's jar brings nothing along.
+ * The API for custom conflict resolution. Applications implement {@link io.kvcluster.resolver.ConflictResolver} to
+ * merge concurrent values, and test the implementation with {@link io.kvcluster.resolver.ResolverLaws}. Nodes call a
+ * resolver from several threads. The module depends only on the JDK, so it adds no dependencies to a resolver's JAR.
  */
 @NullMarked
 package io.kvcluster.resolver;

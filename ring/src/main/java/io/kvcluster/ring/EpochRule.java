@@ -4,50 +4,56 @@ import io.kvcluster.proto.ring.Member;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** May a node that has one ring adopt another? Only the same cluster's, with a larger epoch and one history. */
+/**
+ * Decides whether a node may adopt a ring. The candidate must belong to the same cluster, have a greater epoch and
+ * continue the history of the current ring.
+ */
 public final class EpochRule {
     private EpochRule() {}
 
-    /** What to do with a candidate. Only {@link Accept} changes the node's ring; the node keeps it durably before it uses it. */
+    /** The result of evaluating a candidate. Only {@link Accept} changes the node's ring. */
     public sealed interface Verdict {}
 
-    /** Newer, of the same history: persist, then use. */
+    /** The candidate is newer and continues the same history. The node must persist it before using it. */
     public record Accept() implements Verdict {}
 
-    /** The ring the node has already. */
+    /** The candidate is the node's current ring. */
     public record Same() implements Verdict {}
 
-    /** The node has a newer one, and the sender should learn it. */
+    /** The candidate is stale. The sender should be informed of the node's newer {@code epoch}. */
     public record Older(long epoch) implements Verdict {}
 
-    /** Two rings of one epoch: two operators wrote. Refuse, report Degraded, count it. */
+    /**
+     * The histories diverge, which means that two operators wrote rings. The node rejects the candidate, reports
+     * Degraded and counts a violation.
+     */
     public record Fork(String why) implements Verdict {}
 
-    /** Data of one cluster is never mixed with that of another. */
+    /** The candidate belongs to another cluster. Data of different clusters is never mixed. */
     public record OtherCluster(String why) implements Verdict {}
 
-    /** Newer, but it breaks what holds from ring to ring for ever. Refuse, report Degraded. */
+    /** The candidate is newer but violates an invariant between rings. The node rejects it and reports Degraded. */
     public record Incompatible(String why) implements Verdict {}
 
     /**
-     * Judges a candidate.
+     * Evaluates a candidate ring.
      *
-     * @param current the node's ring, null before its first
-     * @param storeClusterId the cluster id that the data directory carries, empty before its first ring
+     * @param current the node's ring, or null if it has none yet
+     * @param storeClusterId the cluster ID in the data directory, or empty before the first ring
      */
     public static Verdict judge(@Nullable Ring current, String storeClusterId, Ring candidate) {
         if (!storeClusterId.isEmpty() && !storeClusterId.equals(candidate.clusterId())) {
-            return new OtherCluster(
-                    "the ring is of cluster " + candidate.clusterId() + ", the data directory of " + storeClusterId);
+            return new OtherCluster("the ring belongs to cluster " + candidate.clusterId()
+                    + ", but the data directory belongs to cluster " + storeClusterId);
         }
         return current == null ? new Accept() : judge(current, candidate);
     }
 
-    /** As {@link #judge(Ring, String, Ring)} for a node that has a ring. */
+    /** Evaluates a candidate for a node that already has a ring. */
     public static Verdict judge(Ring current, Ring candidate) {
         if (!current.clusterId().equals(candidate.clusterId())) {
-            return new OtherCluster(
-                    "the ring is of cluster " + candidate.clusterId() + ", the node's of " + current.clusterId());
+            return new OtherCluster("the ring belongs to cluster " + candidate.clusterId()
+                    + ", but the node belongs to cluster " + current.clusterId());
         }
         if (candidate.epoch() < current.epoch()) {
             return new Older(current.epoch());
@@ -55,13 +61,13 @@ public final class EpochRule {
         if (candidate.epoch() == current.epoch()) {
             return candidate.hash().equals(current.hash())
                     ? new Same()
-                    : new Fork("two rings of epoch " + current.epoch() + ": " + current.hash() + " here, "
-                            + candidate.hash() + " offered");
+                    : new Fork("conflicting rings for epoch " + current.epoch() + ": " + current.hash()
+                            + " on this node, " + candidate.hash() + " offered");
         }
         if (candidate.epoch() == current.epoch() + 1
                 && !candidate.table().getPreviousHash().equals(current.hash())) {
-            return new Fork("the ring of epoch " + candidate.epoch() + " follows "
-                    + candidate.table().getPreviousHash() + ", but epoch " + current.epoch() + " here is "
+            return new Fork("the ring of epoch " + candidate.epoch() + " has previousHash "
+                    + candidate.table().getPreviousHash() + ", but epoch " + current.epoch() + " on this node has hash "
                     + current.hash());
         }
         return incompatibility(current, candidate)
@@ -71,21 +77,21 @@ public final class EpochRule {
 
     private static Optional<String> incompatibility(Ring current, Ring candidate) {
         if (candidate.partitions() != current.partitions()) {
-            return Optional.of("partitions went from " + current.partitions() + " to " + candidate.partitions()
-                    + ", but their number is fixed when the cluster is made");
+            return Optional.of("partitions changed from " + current.partitions() + " to " + candidate.partitions()
+                    + ", but the partition count is fixed when the cluster is created");
         }
         for (Member member : candidate.members()) {
             for (Member known : current.members()) {
                 if (member.getIndex() == known.getIndex()
                         && !member.getStoreId().equals(known.getStoreId())) {
-                    return Optional.of("member index " + member.getIndex() + " went from store " + known.getStoreId()
+                    return Optional.of("member index " + member.getIndex() + " changed from store " + known.getStoreId()
                             + " to " + member.getStoreId() + ", but an index is never reused");
                 }
             }
         }
         for (int p = 0; p < current.partitions(); p++) {
             if (candidate.changedEpoch(p) < current.changedEpoch(p)) {
-                return Optional.of("changedEpoch of partition " + p + " went back from " + current.changedEpoch(p)
+                return Optional.of("changedEpoch of partition " + p + " decreased from " + current.changedEpoch(p)
                         + " to " + candidate.changedEpoch(p));
             }
         }

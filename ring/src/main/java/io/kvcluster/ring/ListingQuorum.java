@@ -20,7 +20,7 @@ import java.util.Set;
 public final class ListingQuorum {
     private final List<ReplicaSet> sets = new ArrayList<>(2);
     private final Set<String> listed = new HashSet<>();
-    /** Whether no write can have bypassed the leader. */
+    /** True if every write goes through the leader. */
     private final boolean leaderHasAllWrites;
 
     private boolean leaderListed;
@@ -42,12 +42,16 @@ public final class ListingQuorum {
         leaderHasAllWrites = ring.hasSingleLeader(partition) && (!readsTarget || ring.targetHasSingleLeader(partition));
     }
 
-    /** The members whose listings count. */
+    /** Returns the members whose listings count towards the quorum. */
     public List<Member> members() {
         return sets.stream().flatMap(set -> set.members().stream()).distinct().toList();
     }
 
-    /** @param leader the store confirmed that it leads the partition's Raft group, and listed every committed write */
+    /**
+     * Records a store's completed listing.
+     *
+     * @param leader the store confirmed that it leads the partition's Raft group, and listed every committed write
+     */
     public void add(String storeId, boolean leader) {
         if (members().stream().anyMatch(member -> member.getStoreId().equals(storeId))) {
             listed.add(storeId);
@@ -62,7 +66,7 @@ public final class ListingQuorum {
         return sets.stream().allMatch(this::isCovered);
     }
 
-    /** The leader has every Raft write, but only a majority has every leaderless one. */
+    /** The leader has every Raft write, but leaderless writes require listings from a majority. */
     private boolean isCovered(ReplicaSet set) {
         long count = set.members().stream()
                 .filter(member -> listed.contains(member.getStoreId()))

@@ -3,23 +3,23 @@ package io.kvcluster.ring;
 import java.util.Collection;
 
 /**
- * Which number a new member gets. Stores end their time stamps with it, mod {@link #ENDINGS}, so that no two members of a ring give
- * one stamp (ADR 24): a number that ends as that of a member does is passed over.
+ * Allocates member indexes. A store uses its index modulo {@link #ENDINGS} as the suffix of its HLC timestamps, so that
+ * no two members issue the same timestamp (ADR 24). An index whose suffix is already in use is skipped.
  */
 public final class MemberIndexes {
-    /** As many as a ring may have members. */
+    /** The number of distinct timestamp suffixes, which equals the maximum number of members. */
     public static final int ENDINGS = RingRules.MAX_MEMBERS;
 
     private MemberIndexes() {}
 
     /**
-     * The first free number from {@code next} on.
+     * Returns the first index from {@code next} upwards whose suffix is unused.
      *
-     * @param taken numbers of the other members
+     * @param taken indexes of the existing members
      */
     public static int free(int next, Collection<Integer> taken) {
         int index = next;
-        // where every ending is taken the ring is too large anyway, and is refused for that
+        // If all suffixes are in use, the ring has too many members and fails validation.
         for (int passed = 0; passed < ENDINGS && endsAsOneOf(index, taken); passed++) {
             index++;
         }

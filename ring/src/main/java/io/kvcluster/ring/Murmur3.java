@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * MurmurHash3_x64_128 (Austin Appleby, public domain) with seed 0, its first half. Client and node hash every key of every operation, and the
- * hashers of libraries make nine objects for each.
+ * The first 64 bits of MurmurHash3_x64_128 (Austin Appleby, public domain) with seed 0. Clients and nodes hash the key
+ * of every operation, and library implementations allocate nine objects per hash.
  */
 final class Murmur3 {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -33,7 +33,7 @@ final class Murmur3 {
         return mix(h1) + mix(h2);
     }
 
-    /** The bytes that are left for one word, the first one lowest. */
+    /** Reads up to eight trailing bytes as a little-endian word. */
     private static long rest(byte[] key, int from) {
         long word = 0;
         for (int i = Math.min(key.length, from + Long.BYTES) - 1; i >= from; i--) {

@@ -1,8 +1,10 @@
 package io.kvcluster.ring;
 
 /**
- * Maps keys to partitions: the top log2(Q) bits of the first half of murmur3_128 (x64, seed 0) over the key's bytes. Fixed
- * for ever, because a key that maps elsewhere is a key that is lost; golden vectors in the test hold it.
+ * Maps keys to partitions. The partition is the top log2(partitions) bits of the first half of murmur3_128 (x64, seed
+ * 0) of the key.
+ *
+ * <p>The mapping must never change, because stored keys would become unreachable. Golden vectors in the tests pin it.
  */
 public final class Partitioner {
     public static final int MIN_PARTITIONS = 8;
@@ -11,10 +13,10 @@ public final class Partitioner {
     private Partitioner() {}
 
     /**
-     * The partition of a key, 0 to {@code partitions - 1}.
+     * Returns the partition of a key, from 0 to {@code partitions - 1}.
      *
-     * @param partitions a power of two, {@value #MIN_PARTITIONS} to {@value #MAX_PARTITIONS}
-     * @throws IllegalArgumentException for another number of partitions
+     * @param partitions a power of two from {@value #MIN_PARTITIONS} to {@value #MAX_PARTITIONS}
+     * @throws IllegalArgumentException if the partition count is invalid
      */
     public static int partition(byte[] key, int partitions) {
         if (!isPartitionCount(partitions)) {
@@ -24,7 +26,7 @@ public final class Partitioner {
         return (int) (hash(key) >>> (Long.SIZE - Integer.numberOfTrailingZeros(partitions)));
     }
 
-    /** The first 64 bits of murmur3_128: what {@link #partition} takes its bits from. */
+    /** Returns the first 64 bits of murmur3_128, from which {@link #partition} is derived. */
     public static long hash(byte[] key) {
         return Murmur3.hash(key);
     }

@@ -1,16 +1,23 @@
 package io.kvcluster.ring;
 
 /**
- * What the levels whose R + W exceeds N ask of N replicas together: level quorum, with R and W a majority, and level eventual when
- * its quorums overlap. Level all adds nothing: a write at it is on every replica, and the answer of a read at it is held by as many
- * replicas as that of a read at quorum.
+ * The replica counts that a move needs to preserve the guarantees of overlapping quorums (R + W > N). These are level
+ * quorum, where R and W are majorities, and level eventual if its quorums overlap. Level all adds no requirement: its
+ * writes reach every replica, and its reads write back to as many replicas as quorum reads do.
  *
- * @param barrier {@code max(N-R, N-W) + 1}: when so many have adopted a ring, no read and no write of an older one finds its quorum
- * @param copy {@code max(R, N-W+1)}: among so many is one that holds a given write, and one that holds a given answer of a read
+ * @param barrier {@code max(N-R, N-W) + 1}. Once this many replicas have adopted a ring, no read or write under an
+ *     older ring can reach its quorum.
+ * @param copy {@code max(R, N-W+1)}. Any set of this many replicas includes one that holds a given acknowledged write,
+ *     and one that holds a value returned by a given read.
  */
 public record QuorumNeeds(int barrier, int copy) {
 
-    /** @param read,write the quorums of level eventual, 1..replicas */
+    /**
+     * Returns the requirements of a leaderless partition.
+     *
+     * @param read read quorum of level eventual, 1..replicas
+     * @param write write quorum of level eventual, 1..replicas
+     */
     public static QuorumNeeds of(int replicas, int read, int write) {
         int majority = replicas / 2 + 1;
         QuorumNeeds quorum = plain(replicas, majority, majority);
@@ -21,22 +28,36 @@ public record QuorumNeeds(int barrier, int copy) {
         return new QuorumNeeds(Math.max(quorum.barrier, eventual.barrier), Math.max(quorum.copy, eventual.copy));
     }
 
-    /** Of replicas that follow a single leader. @param copies that make a write */
+    /**
+     * Returns the requirements of a single-leader partition.
+     *
+     * @param copies the write quorum
+     */
     static QuorumNeeds ofGroup(int replicas, int copies) {
         return of(replicas, votes(replicas, copies), copies);
     }
 
-    /** How many replicas elect a leader, when so many copies make a write: each of these sets meets each other one, and each write. */
+    /**
+     * Returns the election quorum for a given write quorum. Any two election quorums intersect, and each intersects
+     * every write quorum.
+     */
     public static int votes(int replicas, int copies) {
         return Math.max(replicas / 2 + 1, replicas - copies + 1);
     }
 
-    /** How many replicas serve reads and writes, a leader among them, when so many copies make a write. */
+    /**
+     * Returns the number of replicas, including the leader, needed to serve reads and writes with a given write quorum.
+     */
     public static int underLeader(int replicas, int copies) {
         return Math.max(copies, replicas - votes(replicas, copies) + 1);
     }
 
-    /** The largest quorum that levels quorum and eventual ask for, of reads and of writes. @param read,write those of level eventual */
+    /**
+     * Returns the largest read or write quorum of the levels quorum and eventual.
+     *
+     * @param read read quorum of level eventual
+     * @param write write quorum of level eventual
+     */
     public static int largest(int replicas, int read, int write) {
         return Math.max(replicas / 2 + 1, Math.max(read, write));
     }

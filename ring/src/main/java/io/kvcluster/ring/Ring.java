@@ -16,17 +16,17 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** A ring table that keeps every rule, with fast answers to who holds what. Immutable; any thread. */
+/** A validated ring table with precomputed replica lookups. Immutable and thread-safe. */
 public final class Ring {
     private final RingTable table;
-    /** Those of the table: every operation asks for its own several times. */
+    /** The table's partitions as an array, because every operation looks up its partition several times. */
     private final Partition[] partitions;
 
     private final Map<String, Member> memberByStoreId;
     private final List<List<Member>> replicasByPartition;
     private final List<Moving> movingByPartition;
 
-    /** What a move adds to a partition; the same lists for one that does not move. */
+    /** The member lists of a moving partition. All three equal the replica list if the partition is not moving. */
     private record Moving(List<Member> target, List<Member> holders, List<Member> readers) {}
 
     private Ring(RingTable table) {
@@ -57,21 +57,25 @@ public final class Ring {
         return new Moving(target, List.copyOf(holders), move.getPhase() == MovePhase.READ_NEW ? target : now);
     }
 
-    /** Looks at every rule of a ring table. */
+    /** Validates a ring table. */
     public static RingCheck of(RingTable table) {
         List<String> problems = RingRules.problemsOf(table);
         return problems.isEmpty() ? new RingCheck.Valid(new Ring(table)) : new RingCheck.Invalid(problems);
     }
 
-    /** For a table that this process made or checked before. @throws IllegalArgumentException naming every broken rule */
+    /**
+     * Wraps a table that this process created or has already validated.
+     *
+     * @throws IllegalArgumentException if the table is invalid; the message lists the violations
+     */
     public static Ring require(RingTable table) {
         return switch (of(table)) {
             case RingCheck.Valid(Ring ring) -> ring;
-            case RingCheck.Invalid invalid -> throw new IllegalArgumentException("not a ring: " + invalid.message());
+            case RingCheck.Invalid invalid -> throw new IllegalArgumentException("invalid ring: " + invalid.message());
         };
     }
 
-    /** As on the wire and on disk. */
+    /** Returns the protobuf form that is sent and stored. */
     public RingTable table() {
         return table;
     }
@@ -80,17 +84,17 @@ public final class Ring {
         return table.getCluster();
     }
 
-    /** UUID in lower case. */
+    /** Returns the cluster ID, a lower-case UUID. */
     public String clusterId() {
         return table.getClusterId();
     }
 
-    /** From 1, greater with each change. */
+    /** Returns the ring's version, which starts at 1 and increases with every change. */
     public long epoch() {
         return table.getEpoch();
     }
 
-    /** SHA-256 of the canonical form, 64 hex digits. */
+    /** Returns the SHA-256 of the canonical form as 64 hex digits. */
     public String hash() {
         return table.getHash();
     }
@@ -99,48 +103,57 @@ public final class Ring {
         return table.getDefaults();
     }
 
-    /** In the order of their indexes. */
+    /** Returns the members in index order. */
     public List<Member> members() {
         return table.getMembersList();
     }
 
-    /** By store id, 16 lower-case hex digits. */
+    /** Looks up a member by its store ID (16 lower-case hex digits). */
     public Optional<Member> member(String storeId) {
         return Optional.ofNullable(memberByStoreId.get(storeId));
     }
 
-    /** What the time stamps of a member end with, 0 to {@link MemberIndexes#ENDINGS} - 1; empty for a store that is none. */
+    /**
+     * Returns the suffix of a member's HLC timestamps, from 0 to {@link MemberIndexes#ENDINGS} - 1, or empty if the
+     * store is not a member.
+     */
     public OptionalInt stampEnding(String storeId) {
         Member member = memberByStoreId.get(storeId);
         return member == null ? OptionalInt.empty() : OptionalInt.of(member.getIndex() % MemberIndexes.ENDINGS);
     }
 
-    /** A power of two, 8 to 1024. */
+    /** Returns the partition count, a power of two from 8 to 1024. */
     public int partitions() {
         return replicasByPartition.size();
     }
 
-    /** The partition of a key of any length, 0 to {@code partitions() - 1}. */
+    /** Returns the partition of a key of any length, from 0 to {@code partitions() - 1}. */
     public int partitionOf(byte[] key) {
         return Partitioner.partition(key, partitions());
     }
 
-    /** All writes of the partition go through the leader of its group, and {@link #write} copies make one. */
+    /**
+     * Returns whether all writes go through the leader of the partition's Raft group, with {@link #write} as the write
+     * quorum.
+     */
     public boolean hasSingleLeader(int partition) {
         return partitions[partition].getSingleLeader();
     }
 
-    /** {@link #hasSingleLeader} after the move. */
+    /** Returns the value that {@link #hasSingleLeader} will have after the move. */
     public boolean targetHasSingleLeader(int partition) {
         return moves(partition) ? move(partition).getSingleLeader() : hasSingleLeader(partition);
     }
 
-    /** No quorum takes a write of the partition: it has a single leader, gets one, or has it until its move is done. */
+    /**
+     * Returns whether the partition is in single-leader mode before or after its move. Leaderless writes are then
+     * rejected.
+     */
     public boolean isWrittenByLeader(int partition) {
         return hasSingleLeader(partition) || targetHasSingleLeader(partition);
     }
 
-    /** The members that hold a partition, primary first; 1 to 7, distinct. */
+    /** Returns the partition's 1 to 7 distinct replicas, primary first. */
     public List<Member> replicas(int partition) {
         return replicasByPartition.get(partition);
     }
@@ -162,93 +175,105 @@ public final class Ring {
         return false;
     }
 
-    // --- a partition that moves
+    // Partition moves
 
-    /** Whether the partition is on its way to other replicas or quorums. */
+    /** Returns whether the partition is moving to other replicas or quorums. */
     public boolean moves(int partition) {
         return partitions[partition].hasMove();
     }
 
-    /** The partitions that are on their way, in order. */
+    /** Returns the moving partitions in ascending order. */
     public List<Integer> moving() {
         return IntStream.range(0, partitions()).filter(this::moves).boxed().toList();
     }
 
-    /** How the partition moves; only while it does. */
+    /** Returns the partition's move. Meaningful only if {@link #moves} is true. */
     public Move move(int partition) {
         return partitions[partition].getMove();
     }
 
-    /** The replicas after the move, primary first; the replicas when it does not move. */
+    /** Returns the replicas after the move, primary first, or the current replicas if the partition is not moving. */
     public List<Member> target(int partition) {
         return movingByPartition.get(partition).target();
     }
 
-    /** Who takes writes: the replicas, then those that join. 1 to 14, distinct. */
+    /** Returns the 1 to 14 distinct members that receive writes: the current replicas, then the joining ones. */
     public List<Member> holders(int partition) {
         return movingByPartition.get(partition).holders();
     }
 
-    /** Whom reads and version questions ask: the target in phase READ_NEW, else the replicas. */
+    /**
+     * Returns the members that serve reads and version queries: the target replicas in phase READ_NEW, otherwise the
+     * current replicas.
+     */
     public List<Member> readers(int partition) {
         return movingByPartition.get(partition).readers();
     }
 
-    /** Whether writes of the partition go to the store: it is a replica, or joins. */
+    /** Returns whether the store receives the partition's writes, as a current or joining replica. */
     public boolean isHolder(int partition, String storeId) {
         return names(holders(partition), storeId);
     }
 
-    /** Whether the store is a replica after the move, or now when the partition does not move. */
+    /** Returns whether the store is among the partition's {@link #target} replicas. */
     public boolean isTarget(int partition, String storeId) {
         return names(target(partition), storeId);
     }
 
-    /** Whether the store is to become a replica by a move and is none yet. */
+    /** Returns whether the store is a target replica of a move but not a current replica. */
     public boolean joins(int partition, String storeId) {
         return moves(partition) && isTarget(partition, storeId) && !isReplica(partition, storeId);
     }
 
-    /** Whether the store joins the partition and nobody reads its copy yet: it may lack anything, and the replicas of before hold all of it. */
+    /**
+     * Returns whether the store is joining the partition in phase COPY. Its data may be incomplete and is not read yet;
+     * the source replicas hold all data.
+     */
     public boolean copies(int partition, String storeId) {
         return joins(partition, storeId) && move(partition).getPhase() == MovePhase.COPY;
     }
 
-    /** Whether the store may coordinate: as a replica always, when joining only once reads ask it. */
+    /**
+     * Returns whether the store may coordinate requests. A current replica always may, a joining replica only once it
+     * serves reads.
+     */
     public boolean coordinates(int partition, String storeId) {
         return isReplica(partition, storeId) || names(readers(partition), storeId);
     }
 
-    /** Names the move, 0 when the partition does not move. */
+    /** Returns the epoch in which the move started, which identifies the move, or 0 if the partition is not moving. */
     public long copyEpoch(int partition) {
         return moves(partition) ? move(partition).getCopyEpoch() : 0;
     }
 
-    /** {@link #read} after the move. */
+    /** Returns the value that {@link #read} will have after the move. */
     public int targetRead(int partition) {
         return moves(partition) ? move(partition).getRead() : read(partition);
     }
 
-    /** {@link #write} after the move. */
+    /** Returns the value that {@link #write} will have after the move. */
     public int targetWrite(int partition) {
         return moves(partition) ? move(partition).getWrite() : write(partition);
     }
 
-    /** What the levels ask of the replicas. */
+    /** Returns the quorum requirements of the current replicas. */
     public QuorumNeeds needs(int partition) {
         return hasSingleLeader(partition)
                 ? QuorumNeeds.ofGroup(replicas(partition).size(), write(partition))
                 : QuorumNeeds.of(replicas(partition).size(), read(partition), write(partition));
     }
 
-    /** What the levels ask of the replicas after the move. */
+    /** Returns the quorum requirements of the target replicas. */
     public QuorumNeeds targetNeeds(int partition) {
         return targetHasSingleLeader(partition)
                 ? QuorumNeeds.ofGroup(target(partition).size(), targetWrite(partition))
                 : QuorumNeeds.of(target(partition).size(), targetRead(partition), targetWrite(partition));
     }
 
-    /** The partitions that a store holds or is to hold, ascending; empty for a store that is no member. */
+    /**
+     * Returns the partitions of which the store is a current or joining replica, in ascending order. Empty if the store
+     * is not a member.
+     */
     public List<Integer> partitionsOf(String storeId) {
         List<Integer> held = new ArrayList<>();
         for (int p = 0; p < partitions(); p++) {
@@ -259,7 +284,7 @@ public final class Ring {
         return List.copyOf(held);
     }
 
-    /** The index that the next new member gets. */
+    /** Returns the lowest index that a new member may get. */
     public int nextMemberIndex() {
         int next = table.getNextMemberIndex();
         return next != 0 || table.getMembersCount() == 0
@@ -267,17 +292,17 @@ public final class Ring {
                 : table.getMembers(table.getMembersCount() - 1).getIndex() + 1;
     }
 
-    /** How many replicas a read at level {@code eventual} asks for, 1 to N. */
+    /** Returns the read quorum of level {@code eventual}, from 1 to N. */
     public int read(int partition) {
         return partitions[partition].getRead();
     }
 
-    /** How many acknowledgements a write at level {@code eventual} needs, 1 to N. */
+    /** Returns the write quorum of level {@code eventual}, from 1 to N. */
     public int write(int partition) {
         return partitions[partition].getWrite();
     }
 
-    /** Level {@code quorum}: floor(N / 2) + 1. */
+    /** Returns the quorum of level {@code quorum}: floor(N / 2) + 1. */
     public int majority(int partition) {
         return replicasByPartition.get(partition).size() / 2 + 1;
     }
@@ -293,7 +318,7 @@ public final class Ring {
                 && table.getRecovery().getExcludedStoresList().contains(storeId);
     }
 
-    /** The epoch of the last ring that changed the partition: messages of an older one are refused. */
+    /** Returns the epoch that last changed the partition. Messages sent under an older epoch are rejected. */
     public long changedEpoch(int partition) {
         return partitions[partition].getChangedEpoch();
     }

@@ -2,20 +2,24 @@ package io.kvcluster.ring;
 
 import java.util.List;
 
-/** What a look at a ring table found: a ring, or every rule that it breaks. */
+/** The result of validating a ring table: a ring, or a list of violations. */
 public sealed interface RingCheck {
     record Valid(Ring ring) implements RingCheck {}
 
-    /** @param problems sentences that name field, value and rule; at least one, at most {@link RingRules#MAX_PROBLEMS} */
+    /**
+     * The table is invalid.
+     *
+     * @param problems 1 to {@link RingRules#MAX_PROBLEMS} messages, each naming the field, the value and the rule
+     */
     record Invalid(List<String> problems) implements RingCheck {
         public Invalid {
             problems = List.copyOf(problems);
             if (problems.isEmpty()) {
-                throw new IllegalArgumentException("an invalid ring has at least one problem");
+                throw new IllegalArgumentException("problems must not be empty");
             }
         }
 
-        /** All problems in one line. */
+        /** Returns all problems on one line. */
         public String message() {
             return String.join("; ", problems);
         }

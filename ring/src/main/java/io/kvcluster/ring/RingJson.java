@@ -19,17 +19,19 @@ import io.kvcluster.proto.ring.RingTable;
 import java.util.List;
 
 /**
- * The canonical JSON form of a ring table: one text per table, in the protobuf mapping's names, with one line per member and
- * per partition so that people and diffs can read it. Written by own code because the hash covers these very bytes: a library
- * that changes its escaping would change every hash.
+ * The canonical JSON form of a ring table. Each table has exactly one text, which uses the field names of the protobuf
+ * JSON mapping and puts each member and partition on its own line for readable diffs.
+ *
+ * <p>The writer uses no library because the ring hash covers these exact bytes: a change in a library's escaping would
+ * change every hash.
  */
 public final class RingJson {
-    /** A table whose canonical form is larger is no ring: it must fit a ConfigMap with room to spare. */
+    /** Maximum size of the canonical form. A ring must fit into a ConfigMap with a wide margin. */
     public static final int MAX_BYTES = 256 * 1024;
 
     private RingJson() {}
 
-    /** The canonical text; ends with a line feed. The table need not be valid. */
+    /** Returns the canonical text, which ends with a line feed. The table need not be valid. */
     public static String write(RingTable table) {
         StringBuilder out = new StringBuilder(128 + 256 * table.getMembersCount() + 72 * table.getPartitionsCount());
         out.append("{\n");
@@ -44,7 +46,7 @@ public final class RingJson {
             writeDefaults(out, table.getDefaults());
             out.append(",\n");
         }
-        // absent, so that rings without it keep the hash that older versions know
+        // Omitted when unset, so that the hash matches that of older releases.
         if (table.getNextMemberIndex() != 0) {
             field(out, "nextMemberIndex", Integer.toUnsignedLong(table.getNextMemberIndex()))
                     .append(",\n");
@@ -66,30 +68,30 @@ public final class RingJson {
     }
 
     /**
-     * Reads the canonical form and checks every rule of a ring. A text that says the same in another form is refused too: only
-     * the operator writes it, so somebody else's hand was in it.
+     * Parses and validates a ring. Equivalent JSON that is not in canonical form is rejected, because it shows that the
+     * text was edited outside the operator.
      */
     public static RingCheck read(String json) {
-        // Cheap first: a text of n characters has at least n bytes.
+        // A string of n characters has at least n bytes, so oversized input is rejected before it is encoded.
         if (json.length() > MAX_BYTES || json.getBytes(UTF_8).length > MAX_BYTES) {
-            return refused("the ring's JSON has more than " + MAX_BYTES + " bytes");
+            return refused("the ring JSON is larger than " + MAX_BYTES + " bytes");
         }
         RingTable.Builder table = RingTable.newBuilder();
         try {
             JsonFormat.parser().merge(json, table);
         } catch (InvalidProtocolBufferException e) {
-            return refused("the ring's JSON cannot be read: " + e.getMessage());
+            return refused("cannot parse the ring JSON: " + e.getMessage());
         }
         RingCheck check = Ring.of(table.build());
         String canonical = write(table.build());
         if (check instanceof RingCheck.Valid && !canonical.equals(json)) {
-            return refused("the ring's JSON is not in canonical form from line " + firstDifference(canonical, json)
-                    + " on: only the operator may write it");
+            return refused("the ring JSON differs from the canonical form at line " + firstDifference(canonical, json)
+                    + "; only the operator may write it");
         }
         return check;
     }
 
-    /** Hex SHA-256 of the canonical form with field hash empty. */
+    /** Returns the hex SHA-256 of the canonical form with an empty {@code hash} field. */
     public static String hash(RingTable table) {
         return Hashing.sha256()
                 .hashBytes(canonicalBytes(table.toBuilder().clearHash().build()))
@@ -121,8 +123,7 @@ public final class RingJson {
         field(out, "conflictResolution", defaults.getConflictResolution()).append(", ");
         field(out, "durability", defaults.getDurability()).append(", ");
         field(out, "fsyncIntervalMillis", Integer.toUnsignedLong(defaults.getFsyncIntervalMillis()));
-        if (!defaults.getResolver()
-                .isEmpty()) { // absent, so that rings without one keep the hash that older versions know
+        if (!defaults.getResolver().isEmpty()) { // Omitted when unset, so that the hash matches that of older releases.
             field(out.append(", "), "resolver", defaults.getResolver());
         }
         if (defaults.hasReplicationDelay()) {
@@ -188,7 +189,7 @@ public final class RingJson {
         out.append('}');
     }
 
-    /** Absent without one, so that rings without it keep the hash that older versions know. */
+    /** Omits the field when false, so that the hash matches that of older releases. */
     private static void writeSingleLeader(StringBuilder out, boolean singleLeader) {
         out.append(singleLeader ? ", \"singleLeader\": true" : "");
     }

@@ -21,14 +21,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of a ring table, each broken one told as a sentence. One instance looks at one table once. */
+/** Validates a ring table and describes each violation. An instance validates one table once. */
 final class RingRules {
-    /** A table that is garbage from end to end need not be described to its end. */
+    /** Validation stops after this many violations. */
     static final int MAX_PROBLEMS = 50;
 
     static final int MAX_MEMBERS = 1024;
     static final int MAX_REPLICAS = 7;
-    /** Above it JSON readers that use doubles would round. */
+    /** JSON parsers that use doubles would round larger values. */
     static final long MAX_EPOCH = (1L << 53) - 1;
 
     static final int MAX_FSYNC_INTERVAL_MILLIS = 60_000;
@@ -50,7 +50,7 @@ final class RingRules {
         this.table = table;
     }
 
-    /** Every broken rule, in the order of the table; empty when it is a ring. */
+    /** Returns the violations in table order, or an empty list if the table is valid. */
     static List<String> problemsOf(RingTable table) {
         RingRules rules = new RingRules(table);
         rules.checkHeader();
@@ -81,7 +81,7 @@ final class RingRules {
                 "must be in 1..2^53-1");
         String previous = table.getPreviousHash();
         if (table.getEpoch() == 1) {
-            require(previous.isEmpty(), "previousHash", previous, "must be empty in epoch 1, nothing came before it");
+            require(previous.isEmpty(), "previousHash", previous, "must be empty in epoch 1");
         } else {
             require(SHA256.matcher(previous).matches(), "previousHash", previous, "must be 64 lower-case hex digits");
         }
@@ -92,7 +92,9 @@ final class RingRules {
                 table.getMode() == (led ? Mode.SINGLE_LEADER : Mode.LEADERLESS),
                 "mode",
                 table.getMode(),
-                led ? "must be SINGLE_LEADER, for partitions have a single leader or get one" : "must be LEADERLESS");
+                led
+                        ? "must be SINGLE_LEADER, because a partition or its move has singleLeader set"
+                        : "must be LEADERLESS");
         require(
                 !led || table.getDefaults().getConflictResolution().equals("LastWriterWins"),
                 "defaults.conflictResolution",
@@ -158,12 +160,12 @@ final class RingRules {
                 min >= 0 && min <= max && max <= MAX_DELAY_MILLIS,
                 field,
                 Integer.toUnsignedString(min) + ".." + Integer.toUnsignedString(max) + " ms",
-                "must be within 0.." + MAX_DELAY_MILLIS + " ms, the smaller bound first");
+                "must be within 0.." + MAX_DELAY_MILLIS + " ms, with the minimum first");
     }
 
     private void checkMembers() {
         int count = table.getMembersCount();
-        require(count >= 1 && count <= MAX_MEMBERS, "members", count, "must name 1.." + MAX_MEMBERS + " members");
+        require(count >= 1 && count <= MAX_MEMBERS, "members", count, "must list 1.." + MAX_MEMBERS + " members");
         Map<String, Integer> positionByStoreId = new HashMap<>();
         Map<String, Integer> positionByName = new HashMap<>();
         Map<String, Integer> positionByAddress = new HashMap<>();
@@ -177,7 +179,7 @@ final class RingRules {
                     index > last && index <= Integer.MAX_VALUE,
                     field + ".index",
                     index,
-                    "must be greater than the one before it (" + last + ") and below 2^31");
+                    "must be greater than the previous index (" + last + ") and below 2^31");
             last = index;
             refuseTwin(positionByStoreId, i, "storeId", member.getStoreId());
             require(
@@ -185,7 +187,7 @@ final class RingRules {
                     field + ".index",
                     index,
                     "must be below nextMemberIndex (" + Integer.toUnsignedString(table.getNextMemberIndex()) + ")");
-            // The pod of a replaced store may already run again, under the same name, with a new store.
+            // A replaced member's pod may already be running again under the same name with a new store.
             if (member.getState() != MemberState.REPLACED) {
                 refuseTwin(positionByName, i, "name", member.getName());
                 refuseTwin(positionByAddress, i, "address", member.getAddress());
@@ -245,7 +247,7 @@ final class RingRules {
                 twin == null,
                 "members[" + position + "]." + what,
                 value,
-                "must be unique, but members[" + twin + "] has it too");
+                "must be unique, and members[" + twin + "] has the same value");
     }
 
     private void checkPartitions() {
@@ -282,19 +284,18 @@ final class RingRules {
                 factor >= 1 && factor <= MAX_REPLICAS,
                 field + ".replicas",
                 replicas,
-                "must name 1.." + MAX_REPLICAS + " members");
+                "must list 1.." + MAX_REPLICAS + " members");
         require(
                 new HashSet<>(replicas).size() == factor,
                 field + ".replicas",
                 replicas,
-                "must name each member only once");
+                "must list each member only once");
         for (int replica : replicas) {
             require(
                     members.contains(replica),
                     field + ".replicas",
                     replicas,
-                    "must name members of this ring, but there is none with index "
-                            + Integer.toUnsignedString(replica));
+                    "must list members of this ring, and no member has index " + Integer.toUnsignedString(replica));
         }
         requireQuorum(field + ".read", read, factor);
         requireQuorum(field + ".write", write, factor);
@@ -313,7 +314,7 @@ final class RingRules {
                         || move.getSingleLeader() != partition.getSingleLeader(),
                 moving + ".replicas",
                 move.getReplicasList(),
-                "must differ from " + field + ".replicas, or the quorums or singleLeader must");
+                "must differ from " + field + ".replicas unless the quorums or singleLeader change");
         require(
                 move.getPhase() == MovePhase.COPY
                         || move.getPhase() == MovePhase.READ_NEW
@@ -353,7 +354,7 @@ final class RingRules {
             String store = recovery.getExcludedStores(i);
             String field = "recovery.excludedStores[" + i + "]";
             require(STORE_ID.matcher(store).matches(), field, store, "must be 16 lower-case hex digits");
-            require(store.compareTo(previous) > 0, field, store, "must be greater than the one before it");
+            require(store.compareTo(previous) > 0, field, store, "must be greater than the previous entry");
             previous = store;
         }
         Set<String> excluded = new HashSet<>(recovery.getExcludedStoresList());
@@ -375,7 +376,7 @@ final class RingRules {
         }
     }
 
-    /** Only for a table whose fields are right: the canonical form of anything else says nothing. */
+    /** Runs only after all field checks have passed, because the size and hash of an invalid table are meaningless. */
     private void checkCanonicalForm() {
         int bytes = RingJson.canonicalBytes(table).length;
         require(
@@ -388,10 +389,10 @@ final class RingRules {
                 table.getHash().equals(expected),
                 "hash",
                 table.getHash(),
-                "must be the SHA-256 of the canonical form without it, " + expected);
+                "must be the SHA-256 of the canonical form with an empty hash, " + expected);
     }
 
-    /** What this version does not understand it must not act on, nor can it compute the hash over it. */
+    /** A release must not act on a ring with fields that it does not know, and could not compute that ring's hash. */
     private void refuseUnknownFields(String field, Message message) {
         require(
                 message.getUnknownFields().asMap().isEmpty(),
@@ -400,7 +401,7 @@ final class RingRules {
                         + message.getUnknownFields().asMap().keySet().stream()
                                 .findFirst()
                                 .orElse(0),
-                "is not known to this version: a newer one wrote this ring");
+                "this release does not know that field; a newer release wrote the ring");
     }
 
     private void require(boolean holds, String field, @Nullable Object value, String rule) {

@@ -1,8 +1,14 @@
 /**
- * The ring as a value: which partition a key belongs to ({@link io.kvcluster.ring.Partitioner}), who holds it
- * ({@link io.kvcluster.ring.Ring}), how it is written down ({@link io.kvcluster.ring.RingJson}), how the next one is made
- * ({@code change.RingChange}) and whether a node may adopt it ({@link io.kvcluster.ring.EpochRule}). Everything
- * here is pure and immutable: no clock, no chance, no I/O, any thread.
+ * The ring: the versioned table of members, partitions, quorums and cluster defaults.
+ *
+ * <p>{@link io.kvcluster.ring.Partitioner} maps keys to partitions. {@link io.kvcluster.ring.Ring} is a validated table
+ * with replica lookups, and {@link io.kvcluster.ring.RingJson} is its stored form. {@link io.kvcluster.ring.EpochRule}
+ * decides whether a node may adopt a ring. The package {@code change} computes the next ring.
+ *
+ * <p>The code is deterministic and uses no clock, randomness or I/O. Rings are immutable and may be shared between
+ * threads.
+ *
+ * <p>In these packages, N is the replication factor, R the read quorum and W the write quorum.
  */
 @NullMarked
 package io.kvcluster.ring;

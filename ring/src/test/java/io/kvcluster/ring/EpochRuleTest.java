@@ -47,8 +47,8 @@ class EpochRuleTest {
                 .isInstanceOfSatisfying(
                         EpochRule.Fork.class,
                         fork -> assertThat(fork.why())
-                                .isEqualTo("two rings of epoch 2: " + second.hash() + " here, " + twin.hash()
-                                        + " offered"));
+                                .isEqualTo("conflicting rings for epoch 2: " + second.hash() + " on this node, "
+                                        + twin.hash() + " offered"));
     }
 
     @Test
@@ -75,8 +75,9 @@ class EpochRuleTest {
         });
 
         assertThat(EpochRule.judge(first, more))
-                .isEqualTo(new EpochRule.Incompatible(
-                        "partitions went from 8 to 16, but their number is fixed when the cluster is made"));
+                .isEqualTo(
+                        new EpochRule.Incompatible(
+                                "partitions changed from 8 to 16, but the partition count is fixed when the cluster is created"));
     }
 
     @Test
@@ -84,7 +85,7 @@ class EpochRuleTest {
         Ring reused = after(first, 2, table -> table.getMembersBuilder(1).setStoreId("00000000000000ff"));
 
         assertThat(EpochRule.judge(first, reused))
-                .isEqualTo(new EpochRule.Incompatible("member index 1 went from store 0000000000000002 to"
+                .isEqualTo(new EpochRule.Incompatible("member index 1 changed from store 0000000000000002 to"
                         + " 00000000000000ff, but an index is never reused"));
     }
 
@@ -95,7 +96,7 @@ class EpochRuleTest {
         assertThat(EpochRule.judge(
                         later,
                         after(later, 3, table -> table.getPartitionsBuilder(4).setChangedEpoch(1))))
-                .isEqualTo(new EpochRule.Incompatible("changedEpoch of partition 4 went back from 2 to 1"));
+                .isEqualTo(new EpochRule.Incompatible("changedEpoch of partition 4 decreased from 2 to 1"));
     }
 
     private static Ring after(Ring previous, long epoch, Consumer<RingTable.Builder> edit) {

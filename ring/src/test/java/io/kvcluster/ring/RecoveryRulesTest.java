@@ -33,7 +33,7 @@ class RecoveryRulesTest {
                 "recovery.excludedStores[2] is x, but must be 16 lower-case hex digits");
         assertRefused(
                 table -> table.getRecoveryBuilder().addExcludedStores(THIRD),
-                "recovery.excludedStores[2] is " + THIRD + ", but must be greater than the one before it");
+                "recovery.excludedStores[2] is " + THIRD + ", but must be greater than the previous entry");
         assertRefused(
                 table -> table.getMembersBuilder(1).setDiskGone(false).setState(MemberState.JOINING),
                 "members[1].diskGone is false, but must be true, because a forced recovery excluded store " + SECOND);

@@ -94,7 +94,7 @@ class RingJsonTest {
     void fieldsOfLaterVersionsAreRefusedByName() {
         String json = RingJson.write(Rings.ring().table()).replaceFirst("\"epoch\"", "\"phase\": 1,\n\"epoch\"");
 
-        assertThat(message(json)).contains("cannot be read").contains("phase");
+        assertThat(message(json)).contains("cannot parse the ring JSON").contains("phase");
     }
 
     @Test
@@ -102,16 +102,16 @@ class RingJsonTest {
         String json = RingJson.write(Rings.ring().table());
 
         assertThat(message(json.replace("\"epoch\": 1,", "\"epoch\":  1,")))
-                .isEqualTo("the ring's JSON is not in canonical form from line 4 on: only the operator may write it");
-        assertThat(message(json + "{}")).contains("not in canonical form");
+                .isEqualTo("the ring JSON differs from the canonical form at line 4; only the operator may write it");
+        assertThat(message(json + "{}")).contains("differs from the canonical form");
         assertThat(message(json.replace("\"zone-1\"", "\"zone-0\""))).startsWith("hash is ");
     }
 
     @Test
     void aHugeTextIsRefusedBeforeItIsRead() {
-        assertThat(message(" ".repeat(RingJson.MAX_BYTES + 1))).isEqualTo("the ring's JSON has more than 262144 bytes");
+        assertThat(message(" ".repeat(RingJson.MAX_BYTES + 1))).isEqualTo("the ring JSON is larger than 262144 bytes");
         assertThat(message("ü".repeat(RingJson.MAX_BYTES / 2 + 1)))
-                .isEqualTo("the ring's JSON has more than 262144 bytes");
+                .isEqualTo("the ring JSON is larger than 262144 bytes");
     }
 
     @Test

@@ -120,13 +120,13 @@ class RingMoveTest {
     static Stream<Arguments> brokenRules() {
         return Stream.of(
                 broken(
-                        "partitions[5].move.replicas is [0, 1, 3, 3], but must name each member only once",
+                        "partitions[5].move.replicas is [0, 1, 3, 3], but must list each member only once",
                         move -> move.addReplicas(3)),
                 broken(
-                        "partitions[5].move.replicas is [0, 1, 3, 7], but must name members of this ring, but there is"
-                                + " none with index 7",
+                        "partitions[5].move.replicas is [0, 1, 3, 7], but must list members of this ring, and no"
+                                + " member has index 7",
                         move -> move.addReplicas(7)),
-                broken("partitions[5].move.replicas is [], but must name 1..7 members", Move.Builder::clearReplicas),
+                broken("partitions[5].move.replicas is [], but must list 1..7 members", Move.Builder::clearReplicas),
                 broken(
                         "partitions[5].move.read is 4, but must be in 1..3, the number of replicas",
                         move -> move.setRead(4)),
@@ -134,8 +134,8 @@ class RingMoveTest {
                         "partitions[5].move.write is 0, but must be in 1..3, the number of replicas",
                         Move.Builder::clearWrite),
                 broken(
-                        "partitions[5].move.replicas is [1, 0, 2], but must differ from partitions[5].replicas, or the"
-                                + " quorums or singleLeader must",
+                        "partitions[5].move.replicas is [1, 0, 2], but must differ from partitions[5].replicas"
+                                + " unless the quorums or singleLeader change",
                         move -> move.clearReplicas()
                                 .addAllReplicas(List.of(1, 0, 2))
                                 .setRead(2)

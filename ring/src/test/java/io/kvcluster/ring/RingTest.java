@@ -110,7 +110,7 @@ class RingTest {
                 broken("epoch is 9007199254740992, but must be in 1..2^53-1", t -> t.setEpoch(1L << 53)),
                 broken("epoch is 18446744073709551615, but must be in 1..2^53-1", t -> t.setEpoch(-1)),
                 broken(
-                        "previousHash is " + "a".repeat(64) + ", but must be empty in epoch 1, nothing came before it",
+                        "previousHash is " + "a".repeat(64) + ", but must be empty in epoch 1",
                         t -> t.setPreviousHash("a".repeat(64))),
                 broken("previousHash is empty, but must be 64 lower-case hex digits", t -> t.setEpoch(2)),
                 broken("mode is MODE_UNSPECIFIED, but must be LEADERLESS", t -> t.clearMode()),
@@ -144,18 +144,18 @@ class RingTest {
                 broken(
                         "defaults.fsyncIntervalMillis is 60001, but must be in 1..60000 with durability Periodic",
                         t -> t.getDefaultsBuilder().setDurability("Periodic").setFsyncIntervalMillis(60_001)),
-                broken("members is 0, but must name 1..1024 members", t -> t.clearMembers()),
+                broken("members is 0, but must list 1..1024 members", t -> t.clearMembers()),
                 broken(
-                        "members[1].index is 0, but must be greater than the one before it (0) and below 2^31",
+                        "members[1].index is 0, but must be greater than the previous index (0) and below 2^31",
                         t -> t.getMembersBuilder(1).setIndex(0)),
                 broken(
-                        "members[2].index is 4294967295, but must be greater than the one before it (1) and below 2^31",
+                        "members[2].index is 4294967295, but must be greater than the previous index (1) and below 2^31",
                         t -> t.getMembersBuilder(2).setIndex(-1)),
                 broken(
                         "members[0].name is Demo, but must be a DNS label",
                         t -> t.getMembersBuilder(0).setName("Demo")),
                 broken(
-                        "members[2].name is demo-0, but must be unique, but members[0] has it too",
+                        "members[2].name is demo-0, but must be unique, and members[0] has the same value",
                         t -> t.getMembersBuilder(2).setName("demo-0")),
                 broken(
                         "members[0].storeId is 0000000000000000, but must be 16 lower-case hex digits, not all 0",
@@ -164,7 +164,7 @@ class RingTest {
                         "members[0].storeId is 00000000000000AB, but must be 16 lower-case hex digits, not all 0",
                         t -> t.getMembersBuilder(0).setStoreId("00000000000000AB")),
                 broken(
-                        "members[1].storeId is 0000000000000001, but must be unique, but members[0] has it too",
+                        "members[1].storeId is 0000000000000001, but must be unique, and members[0] has the same value",
                         t -> t.getMembersBuilder(1).setStoreId("0000000000000001")),
                 broken(
                         "members[0].incarnation is 0, but must be at least 1",
@@ -174,8 +174,8 @@ class RingTest {
                                 + " a port",
                         t -> t.getMembersBuilder(0).clearAddress()),
                 broken(
-                        "members[1].address is demo-0.demo-nodes.default.svc, but must be unique, but members[0] has it"
-                                + " too",
+                        "members[1].address is demo-0.demo-nodes.default.svc, but must be unique, and members[0] has"
+                                + " the same value",
                         t -> t.getMembersBuilder(1).setAddress("demo-0.demo-nodes.default.svc")),
                 broken(
                         "members[0].zone is a zone, but must be a Kubernetes label value, at most 63 characters",
@@ -193,14 +193,14 @@ class RingTest {
                 broken("partitions is 0, but must be a power of two in 8..1024", t -> t.clearPartitions()),
                 broken("partitions is 7, but must be a power of two in 8..1024", t -> t.removePartitions(7)),
                 broken(
-                        "partitions[3].replicas is [], but must name 1..7 members",
+                        "partitions[3].replicas is [], but must list 1..7 members",
                         t -> t.getPartitionsBuilder(3).clearReplicas()),
                 broken(
-                        "partitions[3].replicas is [0, 1, 2, 0], but must name each member only once",
+                        "partitions[3].replicas is [0, 1, 2, 0], but must list each member only once",
                         t -> t.getPartitionsBuilder(3).addReplicas(0)),
                 broken(
-                        "partitions[3].replicas is [0, 1, 2, 3], but must name members of this ring, but there is none"
-                                + " with index 3",
+                        "partitions[3].replicas is [0, 1, 2, 3], but must list members of this ring, and no member"
+                                + " has index 3",
                         t -> t.getPartitionsBuilder(3).addReplicas(3)),
                 broken(
                         "partitions[0].read is 0, but must be in 1..3, the number of replicas",
@@ -215,10 +215,10 @@ class RingTest {
                         "partitions[0].changedEpoch is 2, but must be in 1..epoch (1)",
                         t -> t.getPartitionsBuilder(0).setChangedEpoch(2)),
                 broken(
-                        "partitions[0] is field number 7, but is not known to this version: a newer one wrote this ring",
+                        "partitions[0] is field number 7, but this release does not know that field; a newer release wrote the ring",
                         t -> t.getPartitionsBuilder(0).setUnknownFields(field(7))),
                 broken(
-                        "ring is field number 99, but is not known to this version: a newer one wrote this ring",
+                        "ring is field number 99, but this release does not know that field; a newer release wrote the ring",
                         t -> t.setUnknownFields(field(99))));
     }
 
@@ -240,7 +240,8 @@ class RingTest {
 
         assertThat(Ring.of(table))
                 .isEqualTo(new RingCheck.Invalid(List.of("hash is " + table.getHash()
-                        + ", but must be the SHA-256 of the canonical form without it, " + RingJson.hash(table))));
+                        + ", but must be the SHA-256 of the canonical form with an empty hash, "
+                        + RingJson.hash(table))));
     }
 
     @Test
@@ -284,7 +285,7 @@ class RingTest {
                         invalid -> assertThat(invalid.problems()).hasSize(RingRules.MAX_PROBLEMS));
         assertThatThrownBy(() -> Ring.require(RingTable.getDefaultInstance()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("not a ring: cluster is empty, but must be a DNS label; ");
+                .hasMessageStartingWith("invalid ring: cluster is empty, but must be a DNS label; ");
     }
 
     @Test

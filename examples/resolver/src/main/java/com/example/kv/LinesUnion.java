@@ -4,7 +4,10 @@ import io.kvcluster.resolver.ConflictResolver;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeSet;
 
-/** Values are sets of lines, a shopping cart for example: the union of both, sorted, so that every order gives the same bytes. */
+/**
+ * Treats each value as a set of lines, such as the items of a shopping cart, and merges by union. The lines are sorted
+ * so that the result is independent of the merge order.
+ */
 public final class LinesUnion implements ConflictResolver {
     @Override
     public String name() {
@@ -19,7 +22,10 @@ public final class LinesUnion implements ConflictResolver {
         return String.join("\n", lines).getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** One char a byte: values that are no UTF-8 survive too. Blank lines do not: one alone could not be told from no line. */
+    /**
+     * Decodes as ISO 8859-1 so that values that are not valid UTF-8 are preserved. Empty lines are dropped, because a
+     * single empty line is indistinguishable from an empty value.
+     */
     private static void add(byte[] value, TreeSet<String> lines) {
         new String(value, StandardCharsets.ISO_8859_1)
                 .lines()

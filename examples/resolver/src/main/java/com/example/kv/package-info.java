@@ -1,4 +1,4 @@
-/** A resolver as a user would write it. */
+/** An example of a custom conflict resolver. */
 @NullMarked
 package com.example.kv;
 

@@ -6,14 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Has a ring of an epoch reached so many stores of a partition that nothing done under an older one can find a quorum? In the old
- * set and in the new one, each by its own quorums; and every live store has it, for the weaker levels. A store whose disk is gone
- * counts as having it: it answers nobody. One that is only unreachable does not: it may still answer others.
+ * Checks that enough replicas have adopted an epoch that no operation under an older ring can reach a quorum. The
+ * source and target sets are each checked against their own quorums. Every live replica must also have adopted the
+ * epoch, which protects the weaker consistency levels.
+ *
+ * <p>A store whose disk is gone counts as having adopted the epoch, because it serves no requests. An unreachable store
+ * does not count, because it may still serve other nodes.
  */
 final class Barrier {
     private Barrier() {}
 
-    /** What is missing; empty when the barrier is passed. */
+    /** Returns the unmet condition, or empty if the barrier has been passed. */
     static Optional<String> missing(Ring ring, int partition, long epoch, Reports reports) {
         return missing("old", ring.replicas(partition), ring.needs(partition).barrier(), epoch, reports)
                 .or(() -> missing(
@@ -24,7 +27,7 @@ final class Barrier {
                         reports))
                 .or(() -> ring.holders(partition).stream()
                         .filter(member -> reports.live(member) && !reports.adopted(member, epoch))
-                        .map(member -> member.getName() + " is live and has not adopted epoch " + epoch)
+                        .map(member -> member.getName() + " is live but has not adopted epoch " + epoch)
                         .findFirst());
     }
 
@@ -34,7 +37,7 @@ final class Barrier {
                 .count();
         return adopted >= needed
                 ? Optional.empty()
-                : Optional.of(adopted + " of the " + needed + " stores of the " + set
-                        + " set that are needed have adopted epoch " + epoch);
+                : Optional.of(adopted + " of " + needed + " required stores in the " + set
+                        + " replica set have adopted epoch " + epoch);
     }
 }

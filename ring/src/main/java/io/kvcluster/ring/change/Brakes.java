@@ -8,25 +8,29 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Nobody is given up while what is left could not carry it, whatever the cause: a bad storage class gives every pod a new store at
- * once. How many may be given up in an hour is not decided here: that needs a memory.
+ * Safety checks that block a member's replacement if the remaining members could not sustain it, regardless of the
+ * cause. For example, a faulty storage class can give every pod a new store at the same time. The hourly replacement
+ * limit needs state and is enforced by the operator.
  */
 final class Brakes {
     private Brakes() {}
 
     /**
-     * Why the member is not given up now; empty when it may be.
+     * Returns the reason why the member cannot be replaced now, or empty if it can.
      *
-     * @param diskGone the member's disk is known to be gone. It then does not count towards the majority. Other lost disks count until they
-     *     have passed these checks themselves, so the loss of two members out of three stays held.
+     * @param diskGone the member's disk is known to be gone, so the member does not count towards the majority. Other
+     *     lost disks count until they pass these checks themselves, so the loss of two members out of three stays
+     *     blocked.
      */
     static Optional<String> obstacle(Draft draft, Reports reports, Member member, boolean diskGone) {
         List<Member> members = draft.members();
         return minority(members, reports::live, diskGone)
-                .or(() -> otherReplacement(members, member)
-                        .filter(other -> !diskGone || !replacesTogether(draft.ring(), member, other, reports))
-                        .map(other -> "is not given up: " + other.getName()
-                                + ", of another fault domain, is being replaced; one at a time"))
+                .or(
+                        () -> otherReplacement(members, member)
+                                .filter(other -> !diskGone || !replacesTogether(draft.ring(), member, other, reports))
+                                .map(
+                                        other -> "cannot be replaced: " + other.getName()
+                                                + " in another failure domain is being replaced, and only one domain is replaced at a time"))
                 .or(() -> tooFewReplicas(draft.ring(), member, reports::sound))
                 .or(() -> diskGone ? lastReplica(draft, member) : Optional.empty());
     }
@@ -45,8 +49,8 @@ final class Brakes {
     }
 
     /**
-     * Two lost replicas of one partition need not take turns if enough sound replicas remain. The first replacement may need the second
-     * member for its quorums, and would then never finish.
+     * Two lost replicas of one partition may be replaced together if enough healthy replicas remain. The first
+     * replacement may need the second member for its quorums, and would otherwise never finish.
      */
     private static boolean replacesTogether(Ring ring, Member member, Member other, Reports reports) {
         boolean share = ring.partitionsOf(member.getStoreId()).stream()
@@ -58,7 +62,7 @@ final class Brakes {
         long left = members.stream().filter(each -> !each.getDiskGone()).count();
         long live = members.stream().filter(isLive).count();
         return 2 * live <= (diskGone ? left - 1 : left)
-                ? Optional.of("is not given up: only " + live + " of " + left + " members are heard")
+                ? Optional.of("cannot be replaced: only " + live + " of " + left + " members are reachable")
                 : Optional.empty();
     }
 
@@ -79,14 +83,17 @@ final class Brakes {
             int needed =
                     Math.min(ring.needs(p).copy(), Math.max(1, ring.replicas(p).size() - 1));
             if (sound < needed) {
-                return Optional.of("is not given up: of partition " + p + " only " + sound
-                        + " other replicas are up and sound, " + needed + " are needed");
+                return Optional.of("cannot be replaced: partition " + p + " has only " + sound
+                        + " other healthy replicas and needs " + needed);
             }
         }
         return Optional.empty();
     }
 
-    /** Of one zone; without zones every pod is a domain of its own, whose replacement may fail like the one before. */
+    /**
+     * Members of one zone share a failure domain. Without zones each pod is its own domain, because its replacement may
+     * fail like the previous one.
+     */
     private static boolean sameDomain(Member one, Member other) {
         return one.getName().equals(other.getName())
                 || (!one.getZone().isEmpty() && one.getZone().equals(other.getZone()));

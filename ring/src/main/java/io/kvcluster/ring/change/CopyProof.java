@@ -3,12 +3,13 @@ package io.kvcluster.ring.change;
 import java.util.List;
 
 /**
- * What a store says of its copy of a moving partition.
+ * A store's report on its replica of a moving partition.
  *
- * @param copyEpoch names the move that it was made for
- * @param complete all of it is durable, and the partition answers
- * @param exchanged unsuspected stores with which an exchange was completed, under a ring of at least {@code copyEpoch}
- * @param met the same, and suspect ones
+ * @param copyEpoch identifies the move
+ * @param complete all data is durable and the replica serves requests
+ * @param exchanged non-suspect stores with which a repair session completed under a ring epoch of at least {@code
+ *     copyEpoch}
+ * @param met all stores with which such a session completed, including suspect ones
  */
 public record CopyProof(int partition, long copyEpoch, boolean complete, List<String> exchanged, List<String> met) {
     public CopyProof {

@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** When may reads ask the new set? When each store that has to prove its copy did. */
+/**
+ * Decides when a move may switch reads to the target replicas: once every replica that must prove its copy has done so.
+ */
 final class CopyRule {
     private CopyRule() {}
 
-    /** What is missing; empty when every proof is there. */
+    /** Returns the first missing proof, or empty if all proofs are present. */
     static Optional<String> missing(Ring ring, int partition, Reports reports) {
         for (Member prover : provers(ring, partition)) {
             Optional<String> missing = missing(ring, partition, prover, reports);
@@ -24,9 +26,12 @@ final class CopyRule {
     }
 
     /**
-     * Those that join; and all, where those that stay might be too few of the holders of what was acknowledged: before a quorum
-     * shrinks, or replicas become fewer, an exchange has reached everybody. A single leader answers by its own copy, so each that may be one
-     * has to prove it; among replicas that did, the group's log has the rest.
+     * Returns the target replicas that must prove their copy. Joining replicas always must.
+     *
+     * <p>All target replicas must if too few of the remaining ones might hold an acknowledged write, so repair reaches
+     * every replica before a quorum or the replication factor shrinks. All must also when the partition switches to
+     * single-leader mode, because a leader serves reads from its own data. After the switch, the Raft log carries all
+     * later writes.
      */
     static List<Member> provers(Ring ring, int partition) {
         List<Member> target = ring.target(partition);
@@ -40,8 +45,9 @@ final class CopyRule {
     }
 
     /**
-     * Every new read quorum R' meets a holder of what was acknowledged, or answered, before the move, at the same level: of the N
-     * old replicas min(W, N-R+1) hold it, those that join hold it, and those that leave may all be holders.
+     * Returns whether every new read quorum includes a replica with each value that was acknowledged or read at the
+     * same level before the move. In the worst case min(W, N-R+1) of the N source replicas hold the value, and all
+     * departing replicas are among them. Joining replicas hold it after the copy.
      */
     private static boolean keepsEnough(Ring ring, int partition) {
         int before = ring.replicas(partition).size();
@@ -61,13 +67,14 @@ final class CopyRule {
     }
 
     /**
-     * An exchange with {@code max(R, N-W+1)} unsuspected members of the old set, the prover itself counted if it is one, and with
-     * every live one. A lost member does not lower that number; with fewer survivors, all of them.
+     * Checks one proof. The prover must have completed a repair session with every live source replica, and with {@code
+     * max(R, N-W+1)} non-suspect source replicas, counting itself if it is one. A lost member does not lower that
+     * number; if fewer replicas survive, all survivors are required.
      */
     private static Optional<String> missing(Ring ring, int partition, Member prover, Reports reports) {
         Optional<CopyProof> copy = reports.copy(ring, partition, prover);
         if (copy.isEmpty()) {
-            return Optional.of(prover.getName() + " has told nothing of its copy yet");
+            return Optional.of(prover.getName() + " has not reported the progress of its copy yet");
         }
         if (!copy.get().complete()) {
             return Optional.of(prover.getName() + " has not completed its copy yet");
@@ -84,12 +91,13 @@ final class CopyRule {
         boolean allSurvivors =
                 old.stream().allMatch(member -> member.getDiskGone() || exchanged.contains(member.getStoreId()));
         if (counted < needs.copy() && !allSurvivors) {
-            return Optional.of(prover.getName() + " has exchanged with " + counted + " of the " + needs.copy()
-                    + " old replicas that are needed");
+            return Optional.of(prover.getName() + " has completed repair with " + counted + " of " + needs.copy()
+                    + " required source replicas");
         }
         return old.stream()
                 .filter(member -> reports.live(member) && !met.contains(member.getStoreId()))
-                .map(member -> prover.getName() + " has not exchanged with " + member.getName() + ", which is live")
+                .map(member ->
+                        prover.getName() + " has not completed repair with " + member.getName() + ", which is live")
                 .findFirst();
     }
 }

@@ -5,11 +5,14 @@ import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
 
-/** May a member begin to leave? Only from full strength, to where there is room. */
+/**
+ * Decides whether a member may start leaving. Its partitions must be fully replicated, and the remaining members must
+ * have enough free space.
+ */
 final class Departure {
     private Departure() {}
 
-    /** Why not; empty when it may. */
+    /** Returns the reason why the member cannot leave, or empty if it can. */
     static Optional<String> obstacle(Ring ring, Wanted wanted, Reports reports, Member leaver) {
         List<Member> candidates =
                 ring.members().stream().filter(Target::mayHold).toList();
@@ -17,13 +20,13 @@ final class Departure {
                 .filter(member -> !wanted.leave().contains(member.getStoreId()))
                 .toList();
         if (rest.size() < wanted.replicationFactor()) {
-            return Optional.of("cannot leave: " + rest.size() + " members would remain, " + wanted.replicationFactor()
-                    + " copies need as many");
+            return Optional.of("cannot leave: " + rest.size() + " members would remain, but the replication factor is "
+                    + wanted.replicationFactor());
         }
         long zones = zones(candidates);
         long zonesLeft = zones(rest);
         if (zonesLeft < Math.min(zones, wanted.replicationFactor())) {
-            return Optional.of("cannot leave: " + zonesLeft + " zones would remain, copies are in "
+            return Optional.of("cannot leave: " + zonesLeft + " zones would remain, but replicas must span "
                     + Math.min(zones, wanted.replicationFactor()));
         }
         for (int p : ring.partitionsOf(leaver.getStoreId())) {
@@ -31,14 +34,17 @@ final class Departure {
                     .filter(member -> !reports.sound(member) && !onlyJoins(ring, wanted, p, member))
                     .findFirst();
             if (weak.isPresent()) {
-                return Optional.of("cannot leave: partition " + p + " is not at full strength, "
-                        + weak.get().getName() + " is not up and sound");
+                return Optional.of("cannot leave: partition " + p + " is under-replicated because "
+                        + weak.get().getName() + " is down or has suspect partitions");
             }
         }
         return MovePlan.room(ring, wanted, reports).map(why -> "cannot leave: " + why);
     }
 
-    /** It was to get a copy and shall not any more: a cancel does not wait for whoever makes it necessary. */
+    /**
+     * Returns whether the member is only a move target and is now asked to leave. Cancelling that move must not wait
+     * for this member.
+     */
     private static boolean onlyJoins(Ring ring, Wanted wanted, int partition, Member member) {
         return wanted.leave().contains(member.getStoreId()) && ring.joins(partition, member.getStoreId());
     }

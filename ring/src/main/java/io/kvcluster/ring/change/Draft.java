@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The next ring while it is made. One call of the machine, one thread. */
+/** The next ring under construction. Confined to one thread and one call of {@link RingMachine#next}. */
 final class Draft {
     private final Ring ring;
     private final Map<Integer, Member> members = new TreeMap<>();
@@ -29,7 +29,7 @@ final class Draft {
         this.nextIndex = ring.nextMemberIndex();
     }
 
-    /** That it is made from. */
+    /** Returns the current ring, on which the draft is based. */
     Ring ring() {
         return ring;
     }
@@ -38,7 +38,7 @@ final class Draft {
         return ring.epoch() + 1;
     }
 
-    /** As they are to be, in the order of their indexes. */
+    /** Returns the draft's members in index order. */
     List<Member> members() {
         return List.copyOf(members.values());
     }
@@ -93,7 +93,7 @@ final class Draft {
                     .filter(member ->
                             waits.stream().noneMatch(wait -> wait.about().equals(member.getName())))
                     .forEach(member -> wait(new RingMachine.MemberWait(
-                            member.getName(), "is leaving and has not proved that it is drained")));
+                            member.getName(), "is leaving and has not confirmed that it is drained")));
             return waits.isEmpty() ? new RingMachine.Settled() : new RingMachine.Waiting(waits);
         }
         RingCheck made = RingChange.next(ring, table -> {

@@ -5,30 +5,34 @@ import io.kvcluster.ring.Ring;
 import java.util.Optional;
 
 /**
- * A store's own word that it holds nothing any more. Kept by the operator until the store is gone; the pod's uid belongs to it too
- * and is the operator's to compare.
+ * A store's own report that it holds no more data. The operator keeps the proof until the store is gone, together with
+ * the pod's UID, which the operator checks itself.
  *
- * @param epoch of the ring in use when it was counted
+ * @param epoch the store's ring epoch when it took the counts
  */
 public record DrainProof(
         String storeId, int incarnation, long epoch, int ownedPartitions, long heldRecords, long hints) {
 
-    /** Why it does not prove that the member is drained; empty when it does. Unknown is not drained, and a name proves nothing. */
+    /**
+     * Returns the reason why this does not prove that the member is drained, or empty if it does. The proof is matched
+     * by store ID and incarnation, never by pod name.
+     */
     public Optional<String> obstacle(Ring ring, Member member) {
         if (!storeId.equals(member.getStoreId())) {
-            return Optional.of("it is of store " + storeId + ", not of " + member.getStoreId());
+            return Optional.of("the drain proof is for store " + storeId + ", not " + member.getStoreId());
         }
         if (Integer.compareUnsigned(incarnation, member.getIncarnation()) < 0) {
-            return Optional.of("its incarnation " + incarnation + " is smaller than " + member.getIncarnation()
-                    + " in the ring: a restored volume");
+            return Optional.of("its incarnation " + incarnation + " is lower than " + member.getIncarnation()
+                    + " in the ring, which indicates a restored volume");
         }
         int owned = ring.partitionsOf(storeId).size();
         if (owned > 0) {
-            return Optional.of("the ring names it for " + owned + " partitions");
+            return Optional.of("the ring still assigns it " + owned + " partitions");
         }
         long changed = lastChange(ring);
         if (epoch < changed) {
-            return Optional.of("it was counted under epoch " + epoch + ", the partitions changed in " + changed);
+            return Optional.of(
+                    "the drain proof is from epoch " + epoch + ", but partitions changed in epoch " + changed);
         }
         if (ownedPartitions != 0 || heldRecords != 0 || hints != 0) {
             return Optional.of("it owns " + ownedPartitions + " partitions and holds " + heldRecords + " records and "

@@ -41,7 +41,10 @@ public final class ForcedRecovery {
         }
     }
 
-    /** Whether the loss of these stores holds their ordinary replacement indefinitely, even if every other member is healthy. */
+    /**
+     * Returns whether the loss of these stores blocks their normal replacement indefinitely, even if every other member
+     * is healthy.
+     */
     public static boolean blocksReplacement(Ring ring, Set<String> lost) {
         Predicate<Member> survives = member -> !member.getDiskGone() && !lost.contains(member.getStoreId());
         return ring.members().stream()
@@ -95,7 +98,7 @@ public final class ForcedRecovery {
                 .count();
     }
 
-    /** Ignores the levels one and local, which promise nothing after the loss of a disk. */
+    /** Ignores the levels one and local, which guarantee nothing after the loss of a disk. */
     private static int smallestWriteQuorum(Ring ring, int partition) {
         return ring.hasSingleLeader(partition)
                 ? ring.write(partition)

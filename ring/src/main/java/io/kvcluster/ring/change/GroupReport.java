@@ -1,9 +1,9 @@
 package io.kvcluster.ring.change;
 
 /**
- * What a store says of the partition's Raft group while the partition moves.
+ * A store's report on the Raft group of a moving partition.
  *
- * @param changedEpoch of the partition in the ring by which it said so
- * @param waits it has entries of the group, and none of them is known to be committed by the members of that ring
+ * @param changedEpoch the partition's changed epoch in the ring that the store used for this report
+ * @param waits the store has Raft entries, and none is known to have been committed by the members of that ring
  */
 public record GroupReport(int partition, long changedEpoch, boolean waits) {}

@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When may the old replicas of a partition go, if they are a Raft group? When its leader committed an entry by both sets, because then the new
- * one has all that was committed before. Where no old replica has entries there is nothing to carry over.
+ * Decides when the source replicas of a Raft group may be released. The leader must have committed an entry in both
+ * replica sets, which ensures that the target set has all earlier committed entries. If no source replica has entries,
+ * there is nothing to transfer.
  */
 final class GroupRule {
     private GroupRule() {}
 
-    /** What is missing; empty when nothing is. */
+    /** Returns the unmet condition, or empty if the move may finish. */
     static Optional<String> missing(Ring ring, int partition, Reports reports) {
-        // so many meet each set of replicas that may have committed something
+        // This many replicas intersect every set that may have committed an entry.
         int old = ring.hasSingleLeader(partition)
                 ? QuorumNeeds.votes(ring.replicas(partition).size(), ring.write(partition))
                 : ring.majority(partition);
@@ -26,8 +27,9 @@ final class GroupRule {
     }
 
     /**
-     * For a move that turns back. Normally the old replicas hold every committed entry. After a forced recovery an entry may survive only
-     * on a new replica, so both sets must commit an entry together before the new one is released.
+     * Checks a move that is rolling back. Normally the source replicas hold every committed entry. After a forced
+     * recovery an entry may survive only on a target replica, so both sets must commit an entry together before the
+     * target set is released.
      */
     static Optional<String> missingAfterRecovery(Ring ring, int partition, Reports reports) {
         List<Member> holders = ring.holders(partition);
@@ -36,12 +38,17 @@ final class GroupRule {
                 : Optional.empty();
     }
 
-    /** Quorums write again after this move, but not to the keys that the group owns. */
+    /**
+     * Returns whether the move switches to leaderless mode. Leaderless writes then resume, except for Raft-owned keys.
+     */
     private static boolean takesQuorumsAgain(Ring ring, int partition) {
         return ring.hasSingleLeader(partition) && !ring.targetHasSingleLeader(partition);
     }
 
-    /** Each quorum has to meet a replica whose copy says which keys are the group's; and whoever is live says so by itself. */
+    /**
+     * Before leaderless writes resume, every quorum must include a replica that knows which keys are Raft-owned. Every
+     * live target replica must know it too.
+     */
     private static Optional<String> whoMayTakeWrites(Ring ring, int partition, Reports reports) {
         return missing(
                         "new",
@@ -52,7 +59,7 @@ final class GroupRule {
                         reports)
                 .or(() -> ring.target(partition).stream()
                         .filter(member -> reports.live(member) && !isDone(ring, partition, member, reports))
-                        .map(member -> member.getName() + " is live and has not applied all entries of its group")
+                        .map(member -> member.getName() + " is live but has not applied all entries of its Raft group")
                         .findFirst());
     }
 
@@ -66,8 +73,8 @@ final class GroupRule {
         int needed = Math.min(enough, left.size());
         return done >= needed
                 ? Optional.empty()
-                : Optional.of("its group has not carried its entries over yet: " + done + " of " + needed + " " + set
-                        + " replicas say that it has");
+                : Optional.of("its Raft group has not transferred its entries yet: " + done + " of " + needed + " "
+                        + set + " replicas have confirmed the transfer");
     }
 
     private static boolean isDone(Ring ring, int partition, Member member, Reports reports) {

@@ -11,14 +11,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Who goes when members become fewer: one after the other, the highest ordinal of the largest zone. Who is leaving already goes first. */
+/**
+ * Selects the members to remove in a scale-down. Members that are already leaving come first. After that, each pick is
+ * the highest ordinal in the largest remaining zone.
+ */
 public final class Leavers {
     private static final Comparator<Member> BY_ORDINAL =
             Comparator.<Member>comparingInt(member -> ordinal(member.getName())).thenComparing(Member::getName);
 
     private Leavers() {}
 
-    /** Store ids; empty when the ring has no more members than are to remain. @param remain members, at least 1 */
+    /**
+     * Returns the store IDs to remove; empty if the ring has at most {@code remain} members.
+     *
+     * @param remain number of members to keep, at least 1
+     */
     public static Set<String> choose(Ring ring, int remain) {
         List<Member> members = new ArrayList<>();
         Map<String, Integer> sizes = new HashMap<>();
@@ -42,7 +49,7 @@ public final class Leavers {
         return leave;
     }
 
-    /** Of {@code demo-12}: 12; -1 without one. */
+    /** Returns 12 for {@code demo-12}, or -1 if the name has no ordinal. */
     static int ordinal(String name) {
         String digits = name.substring(name.lastIndexOf('-') + 1);
         return digits.matches("[0-9]{1,9}") ? Integer.parseInt(digits) : -1;

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Who is a member, and as what. Nobody is given up, drained or removed because nothing is known of it. */
+/**
+ * Applies membership changes to a draft ring. A missing report alone never causes a member to be replaced, drained or
+ * removed.
+ */
 final class MemberEdits {
     private final Draft draft;
     private final Ring ring;
@@ -30,7 +33,7 @@ final class MemberEdits {
                 case LEAVING -> ofLeaving(member);
                 case REPLACED -> ofReplaced(member);
                 case MEMBER_STATE_UNSPECIFIED, UNRECOGNIZED ->
-                    throw new IllegalStateException("a ring with a state that is none: " + member);
+                    throw new IllegalStateException("ring member has an invalid state: " + member);
             }
         }
         wanted.join().forEach(this::join);
@@ -44,7 +47,7 @@ final class MemberEdits {
             if (obstacle.isPresent()) {
                 draft.wait(new MemberWait(member.getName(), obstacle.get()));
             } else {
-                draft.change(in(member, MemberState.LEAVING), member.getName() + " begins to leave");
+                draft.change(in(member, MemberState.LEAVING), member.getName() + " starts leaving");
             }
         }
     }
@@ -55,7 +58,7 @@ final class MemberEdits {
             return;
         }
         if (!wanted.leave().contains(member.getStoreId())) {
-            draft.change(in(member, MemberState.NORMAL), member.getName() + " stays after all");
+            draft.change(in(member, MemberState.NORMAL), member.getName() + " is no longer leaving");
             return;
         }
         List<DrainProof> proofs = wanted.drained().stream()
@@ -74,9 +77,11 @@ final class MemberEdits {
     private void ofReplaced(Member member) {
         boolean nowGone = wanted.replace().getOrDefault(member.getStoreId(), false);
         if (ring.partitionsOf(member.getStoreId()).isEmpty()) {
-            draft.remove(member, member.getName() + " is replaced everywhere and leaves the ring");
+            draft.remove(member, member.getName() + " is fully replaced and leaves the ring");
         } else if (!member.getDiskGone() && !wanted.replace().containsKey(member.getStoreId())) {
-            draft.change(in(member, MemberState.NORMAL), member.getName() + " is back and stays");
+            draft.change(
+                    in(member, MemberState.NORMAL),
+                    member.getName() + " has returned and its replacement is cancelled");
         } else if (nowGone && !member.getDiskGone()) {
             markGone(member);
         }
@@ -105,7 +110,7 @@ final class MemberEdits {
                         .setState(MemberState.REPLACED)
                         .setDiskGone(gone)
                         .build(),
-                member.getName() + " is given up" + (gone ? ", its disk is gone" : ""));
+                member.getName() + " is being replaced" + (gone ? " because its disk is gone" : ""));
     }
 
     private void join(RingChange.NewMember pod) {
@@ -124,7 +129,8 @@ final class MemberEdits {
         if (taken.contains(pod.name())) {
             draft.wait(new MemberWait(
                     pod.name(),
-                    "has store " + pod.storeId() + ", but the ring names it with another one that is not given up"));
+                    "has store " + pod.storeId()
+                            + ", but the ring lists it with another store that is not being replaced"));
             return;
         }
         draft.add(

@@ -15,15 +15,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What it would take to get from a ring to what is wanted, before anything is begun.
+ * An estimate of the moves from a ring to the desired state, computed before any of them starts.
  *
- * @param partitions that other members hold afterwards
- * @param copies partitions that a member gets and has not
- * @param bytes that these are, about: of each source's log, its share
- * @param shares by the name of each member before and after
- * @param lowestCopies of any partition on the way. Writes go to both sets, so that a move takes none away; what is lost already, or
- *     given up, is missing until its move is done
- * @param distinctReplicaSets afterwards
+ * @param partitions number of partitions whose replica set changes
+ * @param copies number of replicas to create
+ * @param bytes estimated bytes to copy; see {@link #bytesOf}
+ * @param shares the effect on each current and future member, by name
+ * @param lowestCopies the lowest replica count of any partition during the rebalance. Moves do not reduce the count
+ *     because writes go to both replica sets, but a lost or replaced replica is missing until its move completes.
+ * @param distinctReplicaSets number of distinct replica sets afterwards
  */
 public record MovePlan(
         int partitions, int copies, long bytes, Map<String, Share> shares, int lowestCopies, int distinctReplicaSets) {
@@ -32,10 +32,11 @@ public record MovePlan(
     }
 
     /**
-     * What becomes of one member.
+     * The effect on one member.
      *
-     * @param gets,gives partitions
-     * @param bytes of those that it gets, about
+     * @param gets partitions received
+     * @param gives partitions released
+     * @param bytes estimated bytes received
      */
     public record Share(int gets, int gives, long bytes) {
         private static final Share NOTHING = new Share(0, 0, 0);
@@ -45,12 +46,12 @@ public record MovePlan(
         }
     }
 
-    /** Of the partitions that it gets. */
+    /** Returns the estimated bytes that the member receives. */
     public long bytesFor(String member) {
         return shares.getOrDefault(member, Share.NOTHING).bytes();
     }
 
-    /** The plan, or why there is none. */
+    /** The plan, or the reason why no placement exists. */
     public sealed interface Result {
         record Possible(MovePlan plan) implements Result {}
 
@@ -121,14 +122,17 @@ public record MovePlan(
         return new MovePlan(partitions, copies, bytes, shares, lowest, placed.distinctReplicaSets());
     }
 
-    /** Replicas that are there, and not given up. */
+    /** Counts the replicas that still have their disk and are not to be replaced. */
     private static int sound(Ring ring, Wanted wanted, int partition) {
         return (int) ring.replicas(partition).stream()
                 .filter(member -> !member.getDiskGone() && !wanted.replace().containsKey(member.getStoreId()))
                 .count();
     }
 
-    /** About what one copy takes: the largest of what its replicas may hold of it, their log divided by their partitions. */
+    /**
+     * Estimates the size of one replica: the maximum, over the partition's replicas, of the log size divided by the
+     * store's partition count.
+     */
     public static long bytesOf(Ring ring, Reports reports, int partition) {
         long most = 0;
         for (Member member : ring.replicas(partition)) {
@@ -140,7 +144,7 @@ public record MovePlan(
         return most;
     }
 
-    /** Why the members that get more have no room for it; empty when they have. */
+    /** Returns the reason why the receiving members cannot hold the data, or empty if they can. */
     static Optional<String> room(Ring ring, Wanted wanted, Reports reports) {
         return switch (of(ring, wanted, reports)) {
             case Result.Impossible(String why) -> Optional.of(why);
@@ -150,8 +154,8 @@ public record MovePlan(
                                 .filter(report -> plan.bytesFor(member.getName()) > report.diskFreeBytes())
                                 .isPresent())
                         .findFirst()
-                        .map(member -> member.getName() + " would get "
-                                + plan.bytesFor(member.getName()) + " bytes and has "
+                        .map(member -> member.getName() + " would receive "
+                                + plan.bytesFor(member.getName()) + " bytes but has only "
                                 + reports.of(member)
                                         .map(StoreReport::diskFreeBytes)
                                         .orElse(0L)

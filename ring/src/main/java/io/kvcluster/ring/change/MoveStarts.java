@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Begins moves of partitions that are not where they shall be: those that lost a copy first, and no more at once than the pace allows. */
+/**
+ * Starts moves for partitions that differ from the target placement, up to the concurrency limits. Partitions that lost
+ * a replica go first.
+ */
 final class MoveStarts {
     private final Draft draft;
     private final Ring ring;
@@ -104,18 +107,18 @@ final class MoveStarts {
         draft.become(
                 partition,
                 MoveStep.begin(now, move, draft.epoch()),
-                "partition " + partition + " begins to move from " + names(now.getReplicasList()) + " to " + names(to));
+                "partition " + partition + " starts moving from " + names(now.getReplicasList()) + " to " + names(to));
     }
 
     private Optional<String> absentReceiver(List<Integer> from, List<Integer> to) {
         for (int joining : less(to, from)) {
             Member member = draft.member(joining);
             if (ring.member(member.getStoreId()).isEmpty()) {
-                return Optional.of(
-                        member.getName() + " joins first: writes would wait until the others are linked with it");
+                return Optional.of(member.getName()
+                        + " must join the ring first, so that writes do not wait for peers to connect to it");
             }
             if (!reports.live(member)) {
-                return Optional.of(member.getName() + ", which is to get it, is not up");
+                return Optional.of(member.getName() + ", a target replica, is down");
             }
         }
         return Optional.empty();
@@ -124,13 +127,15 @@ final class MoveStarts {
     private Optional<String> copyObstacle(int partition, List<Integer> from, List<Integer> to) {
         for (int joining : less(to, from)) {
             if (in.getOrDefault(joining, 0) >= pace.in()) {
-                return Optional.of(draft.member(joining).getName() + " gets " + pace.in() + " partitions already");
+                return Optional.of(
+                        draft.member(joining).getName() + " is already receiving " + pace.in() + " partitions");
             }
         }
         for (int leaving : less(from, to)) {
             boolean lost = draft.member(leaving).getState() == MemberState.REPLACED;
             if (!lost && out.getOrDefault(leaving, 0) >= pace.out()) {
-                return Optional.of(draft.member(leaving).getName() + " gives " + pace.out() + " partitions already");
+                return Optional.of(
+                        draft.member(leaving).getName() + " is already sending " + pace.out() + " partitions");
             }
         }
         return tooFewSources(partition, from);
@@ -149,7 +154,7 @@ final class MoveStarts {
         long needed = Math.min(ring.needs(partition).copy(), survivors);
         return sound >= needed
                 ? Optional.empty()
-                : Optional.of(sound + " of its replicas are up and sound, " + needed + " are needed to copy from");
+                : Optional.of(sound + " of its replicas are healthy, but the copy needs " + needed + " sources");
     }
 
     private List<Member> members(List<Integer> indexes) {
@@ -160,7 +165,7 @@ final class MoveStarts {
         return indexes.stream().map(index -> draft.member(index).getName()).toList();
     }
 
-    /** Nothing moves and nothing is to move: only who is asked first may still differ. */
+    /** Applies changes of the primary. Called only when no move is running or due. */
     private void settlePrimaries() {
         for (int p = 0; p < ring.partitions(); p++) {
             Partition now = draft.partition(p);
@@ -171,7 +176,7 @@ final class MoveStarts {
                                 .clearReplicas()
                                 .addAllReplicas(target.replicas(p))
                                 .build(),
-                        "partition " + p + " has another primary");
+                        "partition " + p + " gets a new primary");
             }
         }
     }

@@ -7,33 +7,44 @@ import io.kvcluster.ring.Ring;
 import java.util.Optional;
 
 /**
- * The steps of one partition from its old replicas O to its new ones T; the table of the ADR on moves.
- *
+ * The state machine that moves one partition from its source replicas S to its target replicas T (ADR 19).
  * <pre>
- * settled  --begin-->  COPY      --every proof-->      READ_NEW  --barrier-->  settled on T
- *                      COPY      --cancel-->           settled on O
- *                      READ_NEW  --cancel-->           BACK      --barrier-->  settled on O
+ * settled   --begin-->   COPY  --all copy proofs-->  READ_NEW  --barrier-->  settled on T
+ * COPY      --cancel-->  settled on S
+ * READ_NEW  --cancel-->  BACK  --barrier-->  settled on S
  * </pre>
  */
 final class MoveStep {
     private MoveStep() {}
 
-    /** What may be done now with a partition that moves. */
+    /** The next step of a moving partition. */
     sealed interface Next {
-        /** @param partition without its changedEpoch, which the ring that it gets into sets */
+        /**
+         * The partition advances.
+         *
+         * @param partition the new entry; {@link RingChange#next} sets its changed epoch
+         */
         record Become(Partition partition, String what) implements Next {}
 
         record Stay(String why) implements Next {}
     }
 
-    /** The first step. @param epoch of the ring that it gets into */
+    /**
+     * Starts a move in phase COPY.
+     *
+     * @param epoch the epoch of the ring that will contain the move
+     */
     static Partition begin(Partition settled, Move.Builder target, long epoch) {
         return settled.toBuilder()
                 .setMove(target.setPhase(MovePhase.COPY).setCopyEpoch(epoch))
                 .build();
     }
 
-    /** @param wanted the partition shall get to its target; else back */
+    /**
+     * Computes the next step of the partition's move.
+     *
+     * @param wanted true to continue towards the target, false to cancel or roll back
+     */
     static Next of(Ring ring, int partition, boolean wanted, Reports reports) {
         Partition now = ring.table().getPartitions(partition);
         return switch (now.getMove().getPhase()) {
@@ -43,14 +54,16 @@ final class MoveStep {
                         ? unservable(ring, partition, reports)
                                 .or(() -> GroupRule.missing(ring, partition, reports))
                                 .<Next>map(Next.Stay::new)
-                                .orElseGet(() -> afterBarrier(ring, partition, arrived(now), "arrives", reports))
-                        : new Next.Become(in(now, MovePhase.BACK), "turns back");
+                                .orElseGet(() ->
+                                        afterBarrier(ring, partition, arrived(now), "has completed its move", reports))
+                        : new Next.Become(in(now, MovePhase.BACK), "starts rolling back its move");
             case BACK ->
                 GroupRule.missingAfterRecovery(ring, partition, reports)
                         .<Next>map(Next.Stay::new)
-                        .orElseGet(() -> afterBarrier(ring, partition, stayed(now), "is back", reports));
+                        .orElseGet(
+                                () -> afterBarrier(ring, partition, stayed(now), "has rolled back its move", reports));
             case MOVE_PHASE_UNSPECIFIED, UNRECOGNIZED ->
-                throw new IllegalStateException("a ring with a phase that is none: " + now);
+                throw new IllegalStateException("partition move has an invalid phase: " + now);
         };
     }
 
@@ -71,7 +84,7 @@ final class MoveStep {
     }
 
     private static Next cancelled(Partition now) {
-        return new Next.Become(stayed(now), "is cancelled");
+        return new Next.Become(stayed(now), "cancels its move");
     }
 
     private static Next afterBarrier(Ring ring, int partition, Partition then, String what, Reports reports) {

@@ -1,17 +1,18 @@
 package io.kvcluster.ring.change;
 
 /**
- * How much moves at once.
+ * Per-member limits on concurrent partition moves.
  *
- * @param in moves by which one member gets a partition
- * @param out moves by which one member gives a partition away
+ * @param in maximum number of partitions that a member receives at a time
+ * @param out maximum number of partitions that a member hands off at a time
  */
 public record Pace(int in, int out) {
     public static final int MAX = 64;
 
     public Pace {
         if (in < 1 || in > MAX || out < 1 || out > MAX) {
-            throw new IllegalArgumentException("moves in " + in + ", out " + out + ": must be 1.." + MAX);
+            throw new IllegalArgumentException(
+                    "move limits are in=" + in + ", out=" + out + ", but each must be in 1.." + MAX);
         }
     }
 

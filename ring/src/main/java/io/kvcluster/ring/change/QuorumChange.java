@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Holds a change of quorums or mode while the live members could not serve its result, so that it never stops a working partition. */
+/**
+ * Delays a change of quorums or mode while the live members could not serve the result, so that the change never makes
+ * a working partition unavailable.
+ */
 final class QuorumChange {
     private QuorumChange() {}
 
@@ -55,7 +58,7 @@ final class QuorumChange {
         int live = remaining.size() - down.size();
         return live >= needed
                 ? Optional.empty()
-                : Optional.of("the change of quorums or mode is held because " + subject + " " + needed
+                : Optional.of("the change of quorums or mode is blocked because " + subject + " " + needed
                         + " live replicas and only " + live + " are up (down: "
                         + down.stream().map(Member::getName).sorted().collect(Collectors.joining(", ")) + ")");
     }

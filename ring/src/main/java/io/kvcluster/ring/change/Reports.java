@@ -7,22 +7,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the stores said, by store id. What nobody said is unknown, and unknown is never permission. */
+/**
+ * The latest report of each store, by store ID. A missing report means that the state is unknown, which never permits a
+ * step.
+ */
 public final class Reports {
     private final Map<String, StoreReport> byStoreId = new LinkedHashMap<>();
 
-    /** @throws IllegalArgumentException for two reports of one store */
+    /** @throws IllegalArgumentException if a store has more than one report */
     public Reports(Collection<StoreReport> reports) {
         for (StoreReport report : reports) {
             if (byStoreId.put(report.storeId(), report) != null) {
-                throw new IllegalArgumentException("two reports of store " + report.storeId());
+                throw new IllegalArgumentException("duplicate report for store " + report.storeId());
             }
         }
     }
 
     /**
-     * Of the very store that the ring names: not of one whose incarnation went back, which is a restored volume, nor of one whose
-     * disk is gone, for which nobody speaks.
+     * Returns the member's report. A report is ignored if its incarnation is lower than the ring's, which indicates a
+     * restored volume, or if the member's disk is marked as gone.
      */
     Optional<StoreReport> of(Member member) {
         return Optional.ofNullable(byStoreId.get(member.getStoreId()))
@@ -34,19 +37,25 @@ public final class Reports {
         return of(member).filter(StoreReport::live).isPresent();
     }
 
-    /** Live, and answers for all that it holds. */
+    /** Returns whether the member is live and has no suspect partitions. */
     boolean sound(Member member) {
         return of(member)
                 .filter(report -> report.live() && report.suspectPartitions() == 0)
                 .isPresent();
     }
 
-    /** The store uses a ring of at least that epoch. It never takes that back, so an old report will do. */
+    /**
+     * Returns whether the store has adopted at least this epoch. A store's epoch never decreases, so an old report is
+     * sufficient.
+     */
     boolean adopted(Member member, long epoch) {
         return of(member).filter(report -> report.epoch() >= epoch).isPresent();
     }
 
-    /** The store has no entries of the partition's group, or knows that members of the ring of this epoch committed one. */
+    /**
+     * Returns whether the store has no Raft entries for the partition, or knows that an entry was committed by the
+     * members of this epoch.
+     */
     boolean isGroupDone(Member member, int partition, long changedEpoch) {
         return of(member)
                 .filter(report -> report.groups().isEmpty()
@@ -57,7 +66,7 @@ public final class Reports {
                 .isPresent();
     }
 
-    /** What the store says of its copy for the partition's move, of that move alone. */
+    /** Returns the member's copy proof for the partition's current move. Proofs for other moves are ignored. */
     Optional<CopyProof> copy(Ring ring, int partition, Member member) {
         long copyEpoch = ring.copyEpoch(partition);
         return of(member).stream()

@@ -15,11 +15,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Makes rings: the first, and from one ring the next. Epoch, hash, chain and changed epochs are set here and nowhere else. */
+/**
+ * Creates the first ring and derives each later ring from its predecessor. Only this class sets epochs, changed epochs
+ * and the hash chain.
+ */
 public final class RingChange {
     private RingChange() {}
 
-    /** A pod that told its store. Zone and datacenter may be empty; weight 1 is usual. */
+    /** A pod that has reported its store ID. Zone and datacenter may be empty; the weight is normally 1. */
     public record NewMember(
             String name, String storeId, int incarnation, String address, String zone, String datacenter, int weight) {
         public NewMember(String name, String storeId, int incarnation, String address, String zone) {
@@ -28,14 +31,14 @@ public final class RingChange {
     }
 
     /**
-     * What the first ring is made of.
+     * Parameters of the first ring.
      *
-     * @param clusterId a new UUID in lower case
-     * @param replicationFactor copies of each key, 1..7 and at most the number of members
-     * @param read quorum of level eventual, 1..replicationFactor
-     * @param write quorum of level eventual, 1..replicationFactor
+     * @param clusterId a new lower-case UUID
+     * @param replicationFactor 1..7, and at most the number of members
+     * @param read read quorum of level eventual, 1..replicationFactor
+     * @param write write quorum of level eventual, 1..replicationFactor
      * @param partitions a power of two, 8..1024
-     * @param singleLeader one member takes all writes, and {@code write} copies make one
+     * @param singleLeader one member accepts all writes, with {@code write} as the write quorum
      */
     public record First(
             String cluster,
@@ -51,7 +54,7 @@ public final class RingChange {
             members = List.copyOf(members);
         }
 
-        /** Leaderless. */
+        /** Creates the parameters of a leaderless cluster. */
         public First(
                 String cluster,
                 String clusterId,
@@ -65,10 +68,15 @@ public final class RingChange {
         }
     }
 
-    /** How it went. */
+    /** The first ring, or the reasons why the parameters are invalid. */
     public sealed interface Result {}
 
-    /** @param distinctReplicaSets how many different sets of members hold partitions: fewer means fewer ways to lose data */
+    /**
+     * The first ring.
+     *
+     * @param distinctReplicaSets number of distinct replica sets; with fewer sets, fewer combinations of failures lose
+     *     data
+     */
     public record Made(Ring ring, int distinctReplicaSets) implements Result {}
 
     public record Refused(List<String> problems) implements Result {
@@ -77,7 +85,7 @@ public final class RingChange {
         }
     }
 
-    /** The ring of epoch 1. The same input makes the same ring, whatever the order of its members. */
+    /** Creates the ring of epoch 1. The result is deterministic and independent of the order of the members. */
     public static Result first(First first) {
         List<NewMember> members = first.members().stream()
                 .sorted(Comparator.comparing(NewMember::name).thenComparing(NewMember::storeId))
@@ -129,8 +137,9 @@ public final class RingChange {
     }
 
     /**
-     * The ring that follows another: epoch one larger, chained to it by hash, changedEpoch set on every partition that the
-     * edit changed and kept on every other, whatever the edit wrote there.
+     * Applies an edit and returns the next ring, with the epoch incremented and {@code previousHash} set. Edited
+     * partitions get the new epoch as their changed epoch and the others keep theirs; any changed epoch set by the edit
+     * is ignored.
      */
     public static RingCheck next(Ring previous, Consumer<RingTable.Builder> edit) {
         RingTable.Builder table = previous.table().toBuilder();
@@ -154,7 +163,7 @@ public final class RingChange {
         return Ring.of(withHash(table));
     }
 
-    /** The finished table with its hash set. */
+    /** Builds the table and sets its hash. */
     public static RingTable withHash(RingTable.Builder table) {
         return table.setHash(RingJson.hash(table.build())).build();
     }

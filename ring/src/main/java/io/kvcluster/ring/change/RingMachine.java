@@ -5,28 +5,31 @@ import io.kvcluster.ring.Ring;
 import java.util.List;
 
 /**
- * From the ring in force, what is wanted and what the stores reported: the next ring, or why there is none. Remembers nothing: all
- * progress is in the ring, so that whoever calls it next goes on, and a call that was lost is made again. One call makes at most one
- * epoch, in which many partitions may advance; whoever publishes it must win the compare-and-swap against the ring that it was made
- * from.
+ * Computes the next ring from the current ring, the desired state and the stores' reports.
  *
+ * <p>The class is stateless. All progress is in the ring, so any caller can continue a rebalance or repeat a lost call.
+ * One call produces at most one epoch, in which many partitions may advance. The caller must publish the result with a
+ * compare-and-swap against the ring that it passed in.
  * <ol>
- *   <li>{@code MemberEdits}: who joins, leaves, is given up, stays after all, is gone.
- *   <li>{@code MoveStep}: each move goes on as far as proofs and barriers allow, or back when nobody wants it any more.
- *   <li>{@code MoveStarts}: new moves towards the placement, as many as the pace allows.
+ * <li>{@link MemberEdits} adds, drains, replaces, reinstates and removes members.
+ * <li>{@link MoveStep} advances each move as far as proofs and barriers allow, or rolls it back if it is no longer
+ * needed.
+ * <li>{@link MoveStarts} starts new moves towards the target placement, up to the concurrency limits.
  * </ol>
  */
 public final class RingMachine {
     private RingMachine() {}
 
-    /** What comes next. */
+    /** The result of one call. */
     public sealed interface Next {}
 
     /**
-     * @param ring of the next epoch, to be published
-     * @param steps what the ring changes, one sentence each; at least one
-     * @param sameMembers no member comes, goes or changes its state: partitions move, nothing else
-     * @param waits as in {@link Waiting}: what else is wanted and cannot be done yet
+     * There is a new ring to publish.
+     *
+     * @param ring the ring of the next epoch
+     * @param steps one sentence per change; never empty
+     * @param sameMembers true if only partitions changed, and no member was added, removed or modified
+     * @param waits other desired changes that are still blocked
      */
     public record Changed(Ring ring, List<String> steps, boolean sameMembers, List<Wait> waits) implements Next {
         public Changed {
@@ -35,26 +38,26 @@ public final class RingMachine {
         }
     }
 
-    /** Something is left to do, and none of it can be done now. */
+    /** Changes remain, but all of them are blocked. */
     public record Waiting(List<Wait> waits) implements Next {
         public Waiting {
             waits = List.copyOf(waits);
         }
     }
 
-    /** The ring is what is wanted. */
+    /** The ring matches the desired state. */
     public record Settled() implements Next {}
 
-    /** What was asked for makes no ring. */
+    /** The desired state would produce an invalid ring. */
     public record Refused(List<String> problems) implements Next {
         public Refused {
             problems = List.copyOf(problems);
         }
     }
 
-    /** What cannot be done yet. */
+    /** A blocked change. */
     public sealed interface Wait {
-        /** The subject of the sentence that {@link #why} ends. */
+        /** Returns the blocked object, which is the subject of {@link #why}. */
         String about();
 
         String why();
@@ -67,10 +70,14 @@ public final class RingMachine {
         }
     }
 
-    /** @param about the name of a member, or of a pod that is to join */
+    /**
+     * A blocked membership change.
+     *
+     * @param about the name of a member or of a joining pod
+     */
     public record MemberWait(String about, String why) implements Wait {}
 
-    /** The members and zones cannot hold what is wanted. */
+    /** The members and zones allow no valid placement. */
     public record PlacementWait(String why) implements Wait {
         @Override
         public String about() {

@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** In this mode every partition names the same member first, so that one leads them all; and the same one second, who leads when that is down. */
+/**
+ * Orders replicas for single-leader mode. All partitions list the members in the same order, so that one member leads
+ * them all and the same member takes over when the leader is down.
+ */
 final class SingleLeader {
     private SingleLeader() {}
 
-    /** What the partitions say of the ring. */
+    /** Derives the ring's mode from its partitions and moves. */
     static Mode mode(RingTable.Builder table) {
         return table.getPartitionsList().stream()
                         .anyMatch(partition -> partition.getSingleLeader()
@@ -21,7 +24,13 @@ final class SingleLeader {
                 : Mode.LEADERLESS;
     }
 
-    /** @param placed member indexes by partition. @param current as they are now, primary first: who leads goes on */
+    /**
+     * Reorders a placement. The member that is primary of the most partitions comes first, so the current leader keeps
+     * its role.
+     *
+     * @param placed member indexes per partition
+     * @param current the current placement, primary first
+     */
     static List<List<Integer>> order(List<List<Integer>> placed, List<List<Integer>> current) {
         Map<Integer, Integer> leads = new HashMap<>();
         current.forEach(replicas -> leads.merge(replicas.getFirst(), 1, Integer::sum));

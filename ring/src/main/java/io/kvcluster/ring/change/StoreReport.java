@@ -4,15 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one store said of itself, the last time that it was heard. Only its own word counts, under its own id.
+ * The latest report that a store made about itself. Reports from one store about another are never used.
  *
  * @param storeId 16 lower-case hex digits
- * @param live heard just now; what a store said earlier stays true where it cannot be taken back, as the epoch
- * @param epoch of the ring that it uses, and keeps durably; 0 for none
- * @param suspectPartitions that do not answer
- * @param diskFreeBytes,logBytes as it told them
- * @param copies one for each partition that moves and that it holds, or is to hold, afterwards
- * @param groups one for each partition that moves and that it holds; empty from a release that knows no groups
+ * @param live the store is currently reachable. Monotonic values, such as the epoch, stay valid when it is not.
+ * @param epoch the epoch of the ring that the store has persisted and uses, or 0 if it has none
+ * @param suspectPartitions number of partitions that may have lost data and serve no reads
+ * @param copies one proof per moving partition of which the store is a target replica
+ * @param groups one report per moving partition that the store holds; absent for a release without Raft support
  */
 public record StoreReport(
         String storeId,
@@ -29,7 +28,7 @@ public record StoreReport(
         groups = groups.map(List::copyOf);
     }
 
-    /** Of a release without groups. */
+    /** Creates the report of a release without Raft support. */
     public StoreReport(
             String storeId,
             int incarnation,

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Where every partition shall be, and with which quorums. Moves under way count as done where that is still good. */
+/**
+ * The desired replicas and quorums of every partition. A running move counts as complete if its target is still
+ * acceptable.
+ */
 final class Target {
     private final Wanted wanted;
     private final Set<Integer> candidates;
@@ -49,12 +52,12 @@ final class Target {
                 SingleLeader.order(placed.target(), current), placed.moved(), placed.distinctReplicaSets());
     }
 
-    /** Partitions may be placed on it. */
+    /** Returns whether partitions may be placed on the member. */
     static boolean mayHold(Member member) {
         return member.getState() == MemberState.NORMAL || member.getState() == MemberState.JOINING;
     }
 
-    /** Members that may hold partitions. */
+    /** Returns the members on which partitions may be placed. */
     static List<Candidate> candidates(List<Member> members) {
         return members.stream()
                 .filter(Target::mayHold)
@@ -62,7 +65,7 @@ final class Target {
                 .toList();
     }
 
-    /** Who need not copy the partition any more, or is at it. */
+    /** Returns the members that already have the partition or are copying it, and so add no cost to a placement. */
     private List<Integer> held(Partition now) {
         if (!now.hasMove()) {
             return now.getReplicasList();
@@ -80,7 +83,9 @@ final class Target {
         };
     }
 
-    /** The move's target consists of members that may hold partitions, and is as large, and with such quorums, as is wanted. */
+    /**
+     * Returns whether the move's target has only eligible members and the desired replication factor, quorums and mode.
+     */
     private boolean isGood(Partition moving) {
         return candidates.containsAll(moving.getMove().getReplicasList())
                 && moving.getMove().getReplicasCount() == wanted.replicationFactor()
@@ -89,7 +94,10 @@ final class Target {
                 && moving.getMove().getSingleLeader() == wanted.singleLeader();
     }
 
-    /** Whether a move under way shall go on. Copies that are complete are given up only when a store in them is. */
+    /**
+     * Returns whether a running move should continue. After the copy is complete, a move is rolled back only if a
+     * target member is no longer eligible.
+     */
     boolean wants(int partition, Partition moving) {
         return switch (moving.getMove().getPhase()) {
             case COPY -> isGood(moving) && (placed.isEmpty() || !isThere(partition, moving));
@@ -98,17 +106,17 @@ final class Target {
         };
     }
 
-    /** Whether there is anywhere to go. */
+    /** Returns whether a valid placement exists. */
     boolean isPlaced() {
         return placed.isPresent();
     }
 
-    /** Member indexes, primary first. */
+    /** Returns the desired member indexes, primary first. */
     List<Integer> replicas(int partition) {
         return placed.orElseThrow().target().get(partition);
     }
 
-    /** The partition is where it shall be, maybe with another primary. */
+    /** Returns whether the partition has the desired replica set, quorums and mode. The primary may differ. */
     boolean isThere(int partition, Partition now) {
         return new TreeSet<>(now.getReplicasList()).equals(new TreeSet<>(replicas(partition)))
                 && now.getRead() == wanted.read()
@@ -116,7 +124,7 @@ final class Target {
                 && now.getSingleLeader() == wanted.singleLeader();
     }
 
-    /** Where the partition moves to. */
+    /** Returns a move to the desired replicas, quorums and mode. */
     Move.Builder move(int partition) {
         return Move.newBuilder()
                 .addAllReplicas(replicas(partition))

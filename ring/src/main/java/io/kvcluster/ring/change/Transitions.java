@@ -9,15 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Which entry of a partition may follow which. A ring that breaks this is never published. */
+/**
+ * Validates the transition of each partition between consecutive rings. A ring with an illegal transition is never
+ * published.
+ */
 final class Transitions {
     private Transitions() {}
 
-    /** @throws IllegalStateException naming each partition whose step is none */
+    /** @throws IllegalStateException if a transition is illegal; the message lists the partitions */
     static void require(Ring before, Ring after) {
         List<String> illegal = illegal(before, after);
         if (!illegal.isEmpty()) {
-            throw new IllegalStateException("a step that is none: " + String.join("; ", illegal));
+            throw new IllegalStateException("illegal partition transition: " + String.join("; ", illegal));
         }
     }
 

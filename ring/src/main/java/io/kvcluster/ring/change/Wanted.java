@@ -8,16 +8,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the ring is to become. Absence says nothing: a member stays unless it is named here.
+ * The desired state of the ring. A member stays unless it is listed in {@code leave} or {@code replace}.
  *
- * @param join stores that told their id; those that the ring names already are skipped
- * @param leave store ids that are to hold nothing. A member that was leaving and is not named stays
- * @param replace store ids that are given up, with whether the disk is known to be gone: {@code true} only when nothing can
- *     speak for that store any more. One that is not named and whose disk is not gone stays
- * @param drained proofs of stores in {@code leave} whose pod may go, or went: they leave the ring
- * @param replicationFactor copies of each key, 1..7
- * @param read,write quorums of level eventual, 1..replicationFactor
- * @param singleLeader one member takes all writes, and {@code write} copies make one, whatever its level is
+ * @param join stores that have reported their ID; those already in the ring are skipped
+ * @param leave IDs of the stores to drain. A leaving member that is not listed returns to normal.
+ * @param replace IDs of the stores to replace, mapped to whether the disk is known to be gone. Use {@code true} only if
+ *     the store can never serve again. A replaced member that is not listed returns to normal unless its disk is gone.
+ * @param drained drain proofs of stores in {@code leave} whose pods may be or have been deleted; these members are
+ *     removed
+ * @param replicationFactor 1..7
+ * @param read read quorum of level eventual, 1..replicationFactor
+ * @param write write quorum of level eventual, 1..replicationFactor
+ * @param singleLeader one member accepts all writes, with {@code write} as the write quorum at every consistency level
  */
 public record Wanted(
         List<RingChange.NewMember> join,
@@ -35,7 +37,7 @@ public record Wanted(
         drained = List.copyOf(drained);
     }
 
-    /** The members stay as they are. */
+    /** Returns a leaderless desired state without membership changes. */
     public static Wanted of(int replicationFactor, int read, int write) {
         return new Wanted(List.of(), Set.of(), Map.of(), List.of(), replicationFactor, read, write, false);
     }
@@ -52,7 +54,7 @@ public record Wanted(
         return new Wanted(join, leave, storeIds, drained, replicationFactor, read, write, singleLeader);
     }
 
-    /** In the other mode. */
+    /** Returns a copy with single-leader mode enabled or disabled. */
     public Wanted ledByOne(boolean byOne) {
         return new Wanted(join, leave, replace, drained, replicationFactor, read, write, byOne);
     }

@@ -1,8 +1,12 @@
 /**
- * How one ring follows another. {@link io.kvcluster.ring.change.RingChange} makes the first ring and chains the next; {@link
- * io.kvcluster.ring.change.RingMachine} decides what the next one says: who is a member, and how partitions move from their old
- * replicas to new ones. It knows the stores only by what they report ({@link io.kvcluster.ring.change.Reports}). Pure: no clock, no
- * chance, no I/O.
+ * Computes the next ring: membership changes and partition moves (ADR 19).
+ *
+ * <p>{@link io.kvcluster.ring.change.RingChange} creates the first ring and chains each later ring to its predecessor.
+ * {@link io.kvcluster.ring.change.RingMachine} decides the contents of the next ring from the desired state ({@link
+ * io.kvcluster.ring.change.Wanted}) and the stores' reports ({@link io.kvcluster.ring.change.Reports}).
+ *
+ * <p>All progress is recorded in the ring, and a missing report never permits a step. The code is deterministic, keeps
+ * no state between calls and uses no clock, randomness or I/O.
  */
 @NullMarked
 package io.kvcluster.ring.change;

@@ -6,10 +6,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The placement that keeps every rule and copies the fewest replicas: a flow of least cost. Units flow source -> partition (RF of
- * them) -> partition in a zone (floor to cap) -> member (one, free where it holds the partition, else of cost 1) -> zone (the
- * member's fair share down to up) -> sink (the zone's total). A least amount is an arc that rewards its use. As the
- * fair fractions themselves are such a flow, a whole one exists.
+ * Finds the valid placement that copies the fewest replicas, as a minimum-cost flow. One unit of flow is one replica:
+ * <pre>
+ * source    -> partition          replication factor
+ * partition -> partition in zone  the zone's floor to cap
+ *           -> member             1, at cost 0 if the member has the partition and 1 otherwise
+ * member    -> zone               the member's fair share, rounded down to rounded up
+ * zone      -> sink               the zone's total
+ * </pre>
+ *
+ * <p>A lower bound is modelled as an arc with negative cost. The fractional fair shares form a feasible flow, so an
+ * integral one exists.
  */
 final class LeastMoves {
     private final List<ZoneShares> zones;
@@ -20,7 +27,7 @@ final class LeastMoves {
     private final MinCostFlow flow;
     private final List<Choice> choices = new ArrayList<>();
 
-    /** The arc that says whether a member holds a partition. */
+    /** The arc that carries flow if the member is assigned the partition. */
     private record Choice(int partition, int member, int arc) {}
 
     private LeastMoves(List<ZoneShares> zones, List<List<Integer>> current, int replicationFactor, int partitions) {
@@ -33,7 +40,7 @@ final class LeastMoves {
         this.flow = new MinCostFlow(2 + partitions + zones.size() * partitions + members + zones.size());
     }
 
-    /** Replica sets per partition, without an order within the set. */
+    /** Returns the unordered replica set of each partition. */
     static List<List<Integer>> place(
             List<ZoneShares> zones, List<List<Integer>> current, int replicationFactor, int partitions) {
         return new LeastMoves(zones, current, replicationFactor, partitions).place();
@@ -101,7 +108,7 @@ final class LeastMoves {
         return 2 + partitions + zone * partitions + p;
     }
 
-    /** Replicas of the target that are not where they are now: copies to make. */
+    /** Counts the replicas that must be copied to get from the current placement to the target. */
     static int moved(List<List<Integer>> current, List<List<Integer>> target) {
         int moved = 0;
         for (int p = 0; p < target.size(); p++) {

@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * Sends as much as possible from a source to a sink, as cheaply as possible: the primal-dual method, which finds the distance of
- * the cheapest way by label correction and then saturates every way of that length at once. Costs may be negative, but no
- * cycle of the graph may be. Deterministic: ways are tried in the order in which their arcs were added.
+ * Computes a minimum-cost maximum flow with the primal-dual method. Each round finds the shortest distances by label
+ * correction and then saturates all shortest paths. Arc costs may be negative, but the graph must have no negative
+ * cycle. The result is deterministic because the order of insertion fixes the order in which arcs are tried.
  */
 final class MinCostFlow {
     private static final long FAR = Long.MAX_VALUE / 4;
@@ -30,7 +30,11 @@ final class MinCostFlow {
         this.marked = new boolean[nodes];
     }
 
-    /** An arc that takes up to {@code capacity} units at {@code unitCost} each. @return its name, for {@link #flow} */
+    /**
+     * Adds an arc that carries up to {@code capacity} units at {@code unitCost} each.
+     *
+     * @return the arc's ID, for {@link #flow}
+     */
     int arc(int from, int target, int capacity, long unitCost) {
         half(from, target, capacity, unitCost);
         half(target, from, 0, -unitCost);
@@ -51,12 +55,12 @@ final class MinCostFlow {
         firstArc[from] = arcs++;
     }
 
-    /** What flows through an arc. */
+    /** Returns the flow through an arc. */
     int flow(int arc) {
         return room[arc ^ 1];
     }
 
-    /** @return how much could be sent */
+    /** Computes the flow and returns its total amount. */
     int send(int source, int sink) {
         int sent = 0;
         while (label(source, sink)) {
@@ -72,7 +76,7 @@ final class MinCostFlow {
         return sent;
     }
 
-    /** Distances from the source over arcs with room. @return whether the sink can be reached */
+    /** Computes distances from the source in the residual graph, and returns whether the sink is reachable. */
     private boolean label(int source, int sink) {
         Arrays.fill(distance, FAR);
         Arrays.fill(marked, false);
@@ -96,7 +100,9 @@ final class MinCostFlow {
         return distance[sink] < FAR;
     }
 
-    /** Sends along cheapest ways only; a node on the way is marked, since arcs of cost 0 may form circles. */
+    /**
+     * Pushes flow along shortest paths. Nodes on the current path are marked, because zero-cost arcs may form cycles.
+     */
     private int push(int node, int sink, int limit) {
         if (node == sink) {
             return limit;

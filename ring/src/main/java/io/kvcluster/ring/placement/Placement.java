@@ -9,20 +9,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Decides which members hold which partition. A pure function: the same input, in any order, gives the same answer. */
+/** Assigns partitions to members. The result is deterministic and independent of the order of the candidates. */
 public final class Placement {
     public static final int MAX_REPLICATION_FACTOR = 7;
     public static final int MAX_CANDIDATES = 256;
 
     private Placement() {}
 
-    /** The decision. */
+    /** A placement, or the reason why none exists. */
     public sealed interface Result {}
 
     /**
+     * A valid placement.
+     *
      * @param target member indexes per partition, primary first
-     * @param moved replicas that a member must get and has not: copies to make; 0 for a first placement
-     * @param distinctReplicaSets different sets of members that hold a partition
+     * @param moved number of replicas to copy; 0 for a first placement
+     * @param distinctReplicaSets number of distinct replica sets
      */
     public record Placed(List<List<Integer>> target, int moved, int distinctReplicaSets) implements Result {
         public Placed {
@@ -30,18 +32,20 @@ public final class Placement {
         }
     }
 
-    /** There is no good placement; the current one stays. */
+    /** No valid placement exists, so the current one stays in use. */
     public record Unplaceable(String why) implements Result {}
 
     /**
-     * Places every partition on {@code replicationFactor} distinct candidates: in distinct zones where there are as many, else
-     * as evenly over zones as their sizes allow; each member within 1 of its fair share of its zone's load; primaries even. Where
-     * there is a current placement, the fewest replicas are copied that these rules allow; where there is none, there are few
-     * distinct replica sets. 1,024 partitions on 60 members take well below a second.
+     * Places every partition on {@code replicationFactor} distinct candidates.
      *
-     * @param candidates members that may hold partitions, in any order
-     * @param current member indexes per partition as they are now, primary first, candidates or not; empty for the first
-     *     placement
+     * <p>Replicas go to distinct zones if there are enough, and are otherwise spread as evenly as the zone sizes allow.
+     * Each member's load is within one replica of its fair share of its zone's load, and primaries are balanced. A
+     * first placement uses few distinct replica sets; a later one copies the fewest replicas that these rules allow.
+     * Placing 1,024 partitions on 60 members takes well under a second.
+     *
+     * @param candidates the eligible members, in any order
+     * @param current the current member indexes per partition, primary first, including ineligible members; empty for
+     *     the first placement
      * @param replicationFactor 1..{@value #MAX_REPLICATION_FACTOR}
      * @param partitions a power of two, 8..1024
      */
@@ -79,17 +83,17 @@ public final class Placement {
                     + Partitioner.MIN_PARTITIONS + ".." + Partitioner.MAX_PARTITIONS);
         }
         if (candidates.size() < replicationFactor || candidates.size() > MAX_CANDIDATES) {
-            return Optional.of("there are " + candidates.size() + " members that may hold partitions, but "
-                    + replicationFactor + " copies need " + replicationFactor + ".." + MAX_CANDIDATES);
+            return Optional.of(candidates.size() + " members can hold partitions, but replication factor "
+                    + replicationFactor + " needs " + replicationFactor + ".." + MAX_CANDIDATES);
         }
         if (!current.isEmpty() && current.size() != partitions) {
-            return Optional.of("there are " + current.size() + " partitions now, but " + partitions
-                    + " are to be placed: their number is fixed when the cluster is made");
+            return Optional.of("the ring has " + current.size() + " partitions, but " + partitions
+                    + " were requested; the partition count is fixed when the cluster is created");
         }
         Set<Integer> seen = new HashSet<>();
         for (Candidate candidate : candidates) {
             if (candidate.index() < 0 || !seen.add(candidate.index())) {
-                return Optional.of("member index " + candidate.index() + " is negative or named twice");
+                return Optional.of("member index " + candidate.index() + " is negative or duplicated");
             }
             if (candidate.weight() < 1 || candidate.weight() > Candidate.MAX_WEIGHT) {
                 return Optional.of("weight of member " + candidate.index() + " is " + candidate.weight()

@@ -7,9 +7,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Chooses one replica of each partition as its primary so that a member with n replicas is primary of n / RF partitions,
- * rounded down or up. Such a choice always exists (the fractional one gives each replica 1 / RF; flows are integral), and
- * shifting primaries along shortest paths of shared partitions finds it.
+ * Selects each partition's primary so that a member with n replicas is primary of n / RF partitions, rounded up or
+ * down, where RF is the replication factor. Such a selection always exists: giving each replica 1 / RF is a fractional
+ * flow, so an integral one exists too. It is found by shifting primaries along shortest paths of shared partitions.
  */
 final class Primaries {
     private final List<List<Integer>> sets;
@@ -32,9 +32,9 @@ final class Primaries {
     }
 
     /**
-     * Each set with its primary first and the others by index.
+     * Returns each replica set with its primary first and the other members in index order.
      *
-     * @param preferred the primary so far of each partition, which stays where evenness allows; -1 or absent for none
+     * @param preferred each partition's current primary, which is kept if the balance allows; -1 or absent for none
      */
     static List<List<Integer>> choose(List<List<Integer>> sets, int replicationFactor, List<Integer> preferred) {
         Primaries primaries = new Primaries(sets, replicationFactor);
@@ -83,7 +83,10 @@ final class Primaries {
         }
     }
 
-    /** Moves one primary away from (or to) a member, along the shortest chain that ends where one may be taken (or spared). */
+    /**
+     * Moves one primary role away from (or to) a member, along the shortest path to a member that can accept (or spare)
+     * one.
+     */
     private void shift(int from, boolean away) {
         int[] via = new int[count.length];
         int[] before = new int[count.length];
@@ -118,10 +121,13 @@ final class Primaries {
             }
         }
         throw new IllegalStateException("member " + from + " has " + count[from] + " primaries, outside " + low[from]
-                + ".." + high[from] + ", and no chain of partitions leads out");
+                + ".." + high[from] + ", and no path of shared partitions can rebalance them");
     }
 
-    /** To whom a member may give a primary it has. */
+    /**
+     * Returns the members to which {@code member} can pass the partition's primary role; empty if it is not the
+     * primary.
+     */
     private List<Integer> others(int partition, int member) {
         return primaryOf[partition] == member ? sets.get(partition) : List.of();
     }

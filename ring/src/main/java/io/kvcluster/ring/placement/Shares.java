@@ -1,16 +1,16 @@
 package io.kvcluster.ring.placement;
 
 /**
- * A whole number of replicas divided in proportion to weights, within a floor and a cap for each taker: each gets
- * {@code total * weight / sum of weights}, but what is beneath its floor or above its cap is settled there, and the others share
- * the rest by their weights (water filling). What each gets is a fraction; {@code down} and {@code up} are its neighbours.
+ * Divides a number of replicas among recipients in proportion to their weights, with a floor and a cap for each (water
+ * filling). A recipient whose proportional share is out of bounds is fixed at the bound, and the others divide the
+ * remainder by weight. Shares are fractional; {@link #down} and {@link #up} round them.
  */
 final class Shares {
     private final int[] down;
     private final int[] up;
-    /** Of the fractions, all over the same denominator. */
+    /** Numerators of the shares' fractional parts, over a common denominator. */
     private final long[] remainders;
-    /** How many takers get {@code up} so that the sum is right. */
+    /** Number of shares that must be rounded up to reach the total. */
     private final int ups;
 
     private Shares(int[] down, int[] up, long[] remainders, int ups) {
@@ -24,7 +24,7 @@ final class Shares {
     static Shares divide(int total, int[] weights, int[] floors, int[] caps) {
         if (sum(floors) > total || sum(caps) < total) {
             throw new IllegalArgumentException(
-                    "floors " + sum(floors) + " and caps " + sum(caps) + " leave no way to divide " + total);
+                    "floors " + sum(floors) + " and caps " + sum(caps) + " make it impossible to divide " + total);
         }
         int takers = weights.length;
         int[] settledAt = new int[takers];
@@ -51,7 +51,10 @@ final class Shares {
         return fractions(rest, weights, settled, settledAt);
     }
 
-    /** How much the bounds add to what the division without them gives, times weight to stay in whole numbers. */
+    /**
+     * Returns the amount that clamping to the bounds adds to the proportional shares, multiplied by {@code weight} to
+     * stay integral.
+     */
     private static long excess(long rest, long weight, int[] weights, int[] floors, int[] caps, boolean[] settled) {
         long excess = 0;
         for (int i = 0; i < weights.length; i++) {
@@ -96,21 +99,21 @@ final class Shares {
         return sum;
     }
 
-    /** The fair share of a taker, rounded down. */
+    /** Returns a recipient's fair share, rounded down. */
     int down(int taker) {
         return down[taker];
     }
 
-    /** The fair share of a taker, rounded up. */
+    /** Returns a recipient's fair share, rounded up. */
     int up(int taker) {
         return up[taker];
     }
 
     /**
-     * Whole shares that sum up to the total. Who holds more than its share rounded down is rounded up first; then the largest
-     * remainders, then the earlier ones.
+     * Returns integer shares that add up to the total. Recipients that already hold more than their rounded-down share
+     * are rounded up first, then those with the largest remainder, then those with the lowest index.
      *
-     * @param held what each taker has now
+     * @param held each recipient's current replica count
      */
     int[] rounded(int[] held) {
         int[] shares = down.clone();

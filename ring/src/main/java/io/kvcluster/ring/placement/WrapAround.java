@@ -4,14 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lays loads around the circle of partitions like tape: each taker covers as many consecutive slots as its load, the next begins
- * where it ended (McNaughton's wrap-around rule). Nobody's load exceeds the circle, so nobody covers a partition twice; and as
- * there are no more seams than takers, there are few distinct replica sets.
+ * Computes the first placement with McNaughton's wrap-around rule. The partitions form a circle, and each member covers
+ * as many consecutive slots as it has replicas, starting where the previous member stopped. No load exceeds the
+ * partition count, so no member gets a partition twice. There is at most one boundary per member, so there are few
+ * distinct replica sets.
  */
 final class WrapAround {
     private WrapAround() {}
 
-    /** Replica sets per partition, without an order within the set. */
+    /** Returns the unordered replica set of each partition. */
     static List<List<Integer>> place(List<ZoneShares> zones, int partitions) {
         List<List<Integer>> sets = new ArrayList<>();
         for (int p = 0; p < partitions; p++) {
@@ -26,8 +27,8 @@ final class WrapAround {
     }
 
     /**
-     * The zone's slots are {@code floor} full circles, then the partitions that give it one more. Starting the circles where
-     * those begin keeps two slots of one partition a full circle apart.
+     * A zone's slots are {@code floor} full circles followed by the partitions with one extra replica in the zone. The
+     * circles start at the first of those partitions, which keeps two slots of one partition a full circle apart.
      */
     private static void placeZone(ZoneShares zone, int start, List<List<Integer>> sets) {
         int[] loads = zone.loads().rounded(new int[zone.members().size()]);

@@ -9,26 +9,26 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
 /**
- * How many replicas each zone and each of its members gets. Of one partition a zone gets at least {@code floor} and at most
- * {@code cap} replicas, which differ by at most one: that is "distinct zones, else as even as possible".
+ * The replica counts of a zone and its members. The floor and the cap differ by at most one, so a partition's replicas
+ * are in distinct zones or spread as evenly as possible.
  *
- * @param members of the zone, by index
- * @param floor of one partition, at least
- * @param cap of one partition, at most
- * @param total of all partitions
- * @param loads how the members divide the total
+ * @param members the zone's members in index order
+ * @param floor minimum number of replicas of one partition in the zone
+ * @param cap maximum number of replicas of one partition in the zone
+ * @param total number of replicas of all partitions in the zone
+ * @param loads the division of the total among the members
  */
 record ZoneShares(String zone, List<Candidate> members, int floor, int cap, int total, Shares loads) {
 
-    /** How many partitions give this zone a replica beyond the floor. */
+    /** Returns the number of partitions that have one replica more than the floor in this zone. */
     int extras(int partitions) {
         return total - floor * partitions;
     }
 
     /**
-     * In the order of the zones' names. There must be at least {@code replicationFactor} candidates.
+     * Returns the shares of all zones, sorted by zone name. Requires at least {@code replicationFactor} candidates.
      *
-     * @param held replicas that each member has now, by index; a member that is absent has none
+     * @param held current replica count by member index; an absent member has none
      */
     static List<ZoneShares> of(
             List<Candidate> candidates, int replicationFactor, int partitions, Map<Integer, Integer> held) {
@@ -64,7 +64,10 @@ record ZoneShares(String zone, List<Candidate> members, int floor, int cap, int 
         return shares;
     }
 
-    /** Raises all zones together, each up to its number of members, while the replicas suffice for one more everywhere. */
+    /**
+     * Returns the highest common per-zone replica count, capped at each zone's size, whose sum does not exceed the
+     * replication factor.
+     */
     private static int[] floors(int[] sizes, int replicationFactor) {
         for (int level = replicationFactor; level > 0; level--) {
             int limit = level;

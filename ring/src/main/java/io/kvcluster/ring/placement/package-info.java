@@ -1,8 +1,13 @@
 /**
- * Which members hold which partition. {@link io.kvcluster.ring.placement.Placement} is the one entry. It decides in three steps:
- * how many replicas each zone and each member gets ({@code ZoneShares}), which partitions those are ({@code WrapAround} for the
- * first placement, {@code LeastMoves} for a later one), and which replica of each is the primary ({@code Primaries}). Pure and
- * deterministic.
+ * Assigns partitions to members. The entry point is {@link io.kvcluster.ring.placement.Placement}, which works in three
+ * steps:
+ * <ol>
+ * <li>{@code ZoneShares} computes the replica count of each zone and member.
+ * <li>{@code WrapAround} (for the first placement) or {@code LeastMoves} (for later ones) assigns the partitions.
+ * <li>{@code Primaries} selects each partition's primary.
+ * </ol>
+ *
+ * <p>The code is deterministic, performs no I/O and keeps no state between calls.
  */
 @NullMarked
 package io.kvcluster.ring.placement;

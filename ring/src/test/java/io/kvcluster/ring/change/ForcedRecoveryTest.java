@@ -123,7 +123,7 @@ class ForcedRecoveryTest {
 
         assertThat(stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0)))))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.PlacementWait(
-                        "there are 2 members that may hold partitions, but 3 copies need 3..256"))));
+                        "2 members can hold partitions, but replication factor 3 needs 3..256"))));
         assertThat(stores.run(Wanted.of(2, 1, 2))).isEqualTo(new RingMachine.Settled());
         assertThat(stores(stores.ring.members())).containsExactly(Stores.id(0), Stores.id(11));
     }

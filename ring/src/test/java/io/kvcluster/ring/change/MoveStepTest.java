@@ -33,31 +33,32 @@ class MoveStepTest {
 
     @Test
     void aStoreThatJoinsNeverCountsBeforeItsProof() {
-        assertThat(next(copy())).isEqualTo("demo-3 has told nothing of its copy yet");
+        assertThat(next(copy())).isEqualTo("demo-3 has not reported the progress of its copy yet");
         assertThat(next(copy(), proof(D, COPY_EPOCH, false, A, B, C)))
                 .isEqualTo("demo-3 has not completed its copy yet");
-        assertThat(next(copy(), proof(A, COPY_EPOCH, true, B, C))).isEqualTo("demo-3 has told nothing of its copy yet");
+        assertThat(next(copy(), proof(A, COPY_EPOCH, true, B, C)))
+                .isEqualTo("demo-3 has not reported the progress of its copy yet");
     }
 
     @Test
     void theProofOfAnotherMoveDoesNotCount() {
         assertThat(next(copy(), proof(D, COPY_EPOCH - 1, true, A, B, C)))
-                .isEqualTo("demo-3 has told nothing of its copy yet");
+                .isEqualTo("demo-3 has not reported the progress of its copy yet");
     }
 
     @Test
     void theProofOfARestoredVolumeDoesNotCount() {
         StoreReport restored = new StoreReport(
                 id(D), 0, true, 2, 0, 0, 0, proof(D, COPY_EPOCH, true, A, B, C).copies());
-        assertThat(next(copy(), restored)).isEqualTo("demo-3 has told nothing of its copy yet");
+        assertThat(next(copy(), restored)).isEqualTo("demo-3 has not reported the progress of its copy yet");
     }
 
     @Test
     void aLostMemberDoesNotLowerTheNumberOfExchanges() {
         assertThat(next(copy(), down(B), down(C), proof(D, COPY_EPOCH, true, A)))
-                .isEqualTo("demo-3 has exchanged with 1 of the 2 old replicas that are needed");
+                .isEqualTo("demo-3 has completed repair with 1 of 2 required source replicas");
         assertThat(next(gone(copy(), C), down(B), proof(D, COPY_EPOCH, true, A)))
-                .isEqualTo("demo-3 has exchanged with 1 of the 2 old replicas that are needed");
+                .isEqualTo("demo-3 has completed repair with 1 of 2 required source replicas");
     }
 
     @Test
@@ -69,7 +70,7 @@ class MoveStepTest {
     @Test
     void everyLiveMemberOfTheOldSetIsExchangedWith() {
         assertThat(next(copy(), proof(D, COPY_EPOCH, true, A, B)))
-                .isEqualTo("demo-3 has not exchanged with demo-2, which is live");
+                .isEqualTo("demo-3 has not completed repair with demo-2, which is live");
         assertThat(next(copy(), down(C), proof(D, COPY_EPOCH, true, A, B))).isEqualTo("READ_NEW");
     }
 
@@ -80,15 +81,14 @@ class MoveStepTest {
         assertThat(next(copy(), metAll)).isEqualTo("READ_NEW");
         StoreReport metOnly = new StoreReport(
                 id(D), 1, true, 2, 0, 0, 0, List.of(new CopyProof(0, COPY_EPOCH, true, ids(A), ids(A, B, C))));
-        assertThat(next(copy(), metOnly))
-                .isEqualTo("demo-3 has exchanged with 1 of the 2 old replicas that are needed");
+        assertThat(next(copy(), metOnly)).isEqualTo("demo-3 has completed repair with 1 of 2 required source replicas");
     }
 
     @Test
     void withReadsOfAllAnExchangeReachesAll() {
         Ring reads = ring(List.of(A, B, C), 3, 1, List.of(A, B, D), 3, 1, MovePhase.COPY);
         assertThat(next(reads, down(C), proof(D, COPY_EPOCH, true, A, B)))
-                .isEqualTo("demo-3 has exchanged with 2 of the 3 old replicas that are needed");
+                .isEqualTo("demo-3 has completed repair with 2 of 3 required source replicas");
     }
 
     @Test
@@ -96,7 +96,7 @@ class MoveStepTest {
         Ring shrinks = ring(List.of(A, B, C), 2, 2, List.of(A, B, C), 1, 3, MovePhase.COPY);
         assertThat(CopyRule.provers(shrinks, 0)).hasSize(3);
         assertThat(next(shrinks, proof(A, COPY_EPOCH, true, B, C), proof(B, COPY_EPOCH, true, A, C)))
-                .isEqualTo("demo-2 has told nothing of its copy yet");
+                .isEqualTo("demo-2 has not reported the progress of its copy yet");
         assertThat(next(
                         shrinks,
                         proof(A, COPY_EPOCH, true, B, C),
@@ -168,9 +168,9 @@ class MoveStepTest {
         Ring reading = ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.READ_NEW);
         assertThat(next(reading, at(A, 3), at(B, 3), at(C, 3), at(D, 3))).isEqualTo("arrived");
         assertThat(next(reading, at(A, 3), down(B), down(C), at(D, 3)))
-                .isEqualTo("1 of the 2 stores of the old set that are needed have adopted epoch 3");
+                .isEqualTo("1 of 2 required stores in the old replica set have adopted epoch 3");
         assertThat(next(reading, down(A), at(B, 3), at(C, 3), down(D)))
-                .isEqualTo("1 of the 2 stores of the new set that are needed have adopted epoch 3");
+                .isEqualTo("1 of 2 required stores in the new replica set have adopted epoch 3");
         assertThat(next(reading, at(A, 3), at(B, 3), down(C), down(D))).isEqualTo("arrived");
     }
 
@@ -178,17 +178,17 @@ class MoveStepTest {
     void everyLiveStorePassesTheBarrier() {
         Ring reading = ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.READ_NEW);
         assertThat(next(reading, at(A, 3), at(B, 3), at(C, 2), at(D, 3)))
-                .isEqualTo("demo-2 is live and has not adopted epoch 3");
+                .isEqualTo("demo-2 is live but has not adopted epoch 3");
     }
 
     @Test
     void onlyAStoreWhoseDiskIsKnownToBeGoneCountsAsHavingPassed() {
         Ring reading = ring(List.of(A, B, C), 1, 3, List.of(A, B, D), 1, 3, MovePhase.READ_NEW);
         assertThat(next(reading, at(A, 3), at(B, 3), down(C), at(D, 3)))
-                .isEqualTo("2 of the 3 stores of the old set that are needed have adopted epoch 3");
+                .isEqualTo("2 of 3 required stores in the old replica set have adopted epoch 3");
         Ring replaced = edit(reading, C, MemberState.REPLACED, false);
         assertThat(next(replaced, at(A, 4), at(B, 4), down(C), at(D, 4)))
-                .isEqualTo("2 of the 3 stores of the old set that are needed have adopted epoch 3");
+                .isEqualTo("2 of 3 required stores in the old replica set have adopted epoch 3");
         assertThat(next(gone(reading, C), at(A, 4), at(B, 4), at(D, 4))).isEqualTo("arrived");
     }
 
@@ -204,9 +204,9 @@ class MoveStepTest {
         Ring back = ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.BACK);
         assertThat(next(back, at(A, 3), at(B, 3), at(C, 3), at(D, 3))).isEqualTo("settled");
         assertThat(next(back, at(A, 3), at(B, 2), at(C, 3), at(D, 3)))
-                .isEqualTo("demo-1 is live and has not adopted epoch 3");
+                .isEqualTo("demo-1 is live but has not adopted epoch 3");
         assertThat(next(back, down(A), at(B, 3), at(C, 3), down(D)))
-                .isEqualTo("1 of the 2 stores of the new set that are needed have adopted epoch 3");
+                .isEqualTo("1 of 2 required stores in the new replica set have adopted epoch 3");
     }
 
     @Test
@@ -341,7 +341,9 @@ class MoveStepTest {
         return switch (next) {
             case MoveStep.Next.Stay(String why) -> why;
             case MoveStep.Next.Become(Partition then, String what) ->
-                then.hasMove() ? then.getMove().getPhase().name() : what.equals("arrives") ? "arrived" : "settled";
+                then.hasMove()
+                        ? then.getMove().getPhase().name()
+                        : what.equals("has completed its move") ? "arrived" : "settled";
         };
     }
 }

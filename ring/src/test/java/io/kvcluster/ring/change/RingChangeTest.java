@@ -47,7 +47,7 @@ class RingChangeTest {
     void whatMakesNoRingIsRefusedWithTheReason() {
         assertThat(RingChange.first(first(members(2), 3, 2, 2)))
                 .isEqualTo(new RingChange.Refused(
-                        List.of("there are 2 members that may hold partitions, but 3 copies need 3..256")));
+                        List.of("2 members can hold partitions, but replication factor 3 needs 3..256")));
         assertThat(RingChange.first(first(members(3), 3, 4, 2)))
                 .isInstanceOfSatisfying(
                         RingChange.Refused.class,

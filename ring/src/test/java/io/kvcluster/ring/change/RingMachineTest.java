@@ -55,7 +55,7 @@ class RingMachineTest {
         RingMachine.Next end = stores.run(fewer);
         assertThat(end)
                 .isEqualTo(new RingMachine.Waiting(List.of(
-                        new RingMachine.MemberWait("demo-3", "is leaving and has not proved that it is drained"))));
+                        new RingMachine.MemberWait("demo-3", "is leaving and has not confirmed that it is drained"))));
         assertThat(stores.ring.partitionsOf(Stores.id(3))).isEmpty();
 
         DrainProof of = stores.drained(3);
@@ -80,7 +80,7 @@ class RingMachineTest {
         Member member = stores.ring.members().get(3);
 
         assertThat(new DrainProof(Stores.id(3), 1, stores.ring.epoch(), 0, 0, 0).obstacle(stores.ring, member))
-                .contains("the ring names it for 12 partitions");
+                .contains("the ring still assigns it 12 partitions");
     }
 
     @Test
@@ -170,7 +170,7 @@ class RingMachineTest {
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.MemberWait(
                         "demo-2",
                         "has store " + Stores.id(9)
-                                + ", but the ring names it with another one that is not given up"))));
+                                + ", but the ring lists it with another store that is not being replaced"))));
 
         assertThat(stores.run(other.replacing(Map.of(Stores.id(2), true)))).isEqualTo(new RingMachine.Settled());
         assertThat(stores.ring.members())
@@ -273,7 +273,7 @@ class RingMachineTest {
                         RingMachine.Waiting.class,
                         waiting -> assertThat(waiting.waits())
                                 .extracting(RingMachine.Wait::why)
-                                .contains("demo-1 is live and has not applied all entries of its group"));
+                                .contains("demo-1 is live but has not applied all entries of its Raft group"));
         stores.down(1);
         assertThat(stores.run(Wanted.of(3, 2, 2))).isEqualTo(new RingMachine.Settled());
     }
@@ -303,12 +303,12 @@ class RingMachineTest {
         stores.step(four);
         assertThat(phases(stores.ring)).isEmpty();
         assertThat(((RingMachine.Waiting) stores.step(four)).waits())
-                .anySatisfy(wait -> assertThat(wait.why()).isEqualTo("demo-3, which is to get it, is not up"));
+                .anySatisfy(wait -> assertThat(wait.why()).isEqualTo("demo-3, a target replica, is down"));
 
         stores.up(3).down(0).suspect(1);
         assertThat(((RingMachine.Waiting) stores.step(four)).waits())
                 .anySatisfy(wait -> assertThat(wait.why())
-                        .isEqualTo("1 of its replicas are up and sound, 2 are needed to copy from"));
+                        .isEqualTo("1 of its replicas are healthy, but the copy needs 2 sources"));
     }
 
     @Test
@@ -317,7 +317,7 @@ class RingMachineTest {
 
         assertThat(stores.step(Wanted.of(5, 3, 3)))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.PlacementWait(
-                        "there are 3 members that may hold partitions, but 5 copies need 5..256"))));
+                        "3 members can hold partitions, but replication factor 5 needs 5..256"))));
     }
 
     @Test
@@ -340,11 +340,14 @@ class RingMachineTest {
 
     @Test
     void aLeaverNeedsFullStrengthEnoughMembersZonesAndRoom() {
-        assertRefused(Stores.of(4, 0, 3, 2, 2).down(0), Set.of(Stores.id(3)), "is not at full strength, demo-0");
-        assertRefused(Stores.of(4, 0, 3, 2, 2).suspect(1), Set.of(Stores.id(3)), "is not at full strength, demo-1");
-        assertRefused(Stores.of(3, 3, 3, 2, 2), Set.of(Stores.id(2)), "2 members would remain, 3 copies need as many");
-        assertRefused(Stores.of(5, 3, 3, 2, 2), Set.of(Stores.id(2)), "2 zones would remain, copies are in 3");
-        assertRefused(Stores.of(4, 0, 3, 2, 2).free(0, 10), Set.of(Stores.id(3)), "demo-0 would get ");
+        assertRefused(Stores.of(4, 0, 3, 2, 2).down(0), Set.of(Stores.id(3)), "is under-replicated because demo-0");
+        assertRefused(Stores.of(4, 0, 3, 2, 2).suspect(1), Set.of(Stores.id(3)), "is under-replicated because demo-1");
+        assertRefused(
+                Stores.of(3, 3, 3, 2, 2),
+                Set.of(Stores.id(2)),
+                "2 members would remain, but the replication factor is 3");
+        assertRefused(Stores.of(5, 3, 3, 2, 2), Set.of(Stores.id(2)), "2 zones would remain, but replicas must span 3");
+        assertRefused(Stores.of(4, 0, 3, 2, 2).free(0, 10), Set.of(Stores.id(3)), "demo-0 would receive ");
     }
 
     private static void assertRefused(Stores stores, Set<String> leave, String why) {
@@ -356,19 +359,21 @@ class RingMachineTest {
     @Test
     void nobodyIsGivenUpAgainstTheBrakes() {
         assertHeld(
-                Stores.of(4, 0, 3, 2, 2).down(2).down(3), Map.of(Stores.id(3), false), "only 2 of 4 members are heard");
+                Stores.of(4, 0, 3, 2, 2).down(2).down(3),
+                Map.of(Stores.id(3), false),
+                "only 2 of 4 members are reachable");
         assertHeld(
                 Stores.of(4, 0, 3, 2, 2).down(2).down(3),
                 Map.of(Stores.id(3), true),
-                "other replicas are up and sound, 2 are needed");
+                "other healthy replicas and needs 2");
         assertHeld(
                 Stores.of(3, 0, 3, 2, 2).down(1).down(2),
                 Map.of(Stores.id(1), true, Stores.id(2), true),
-                "only 1 of 3 members are heard");
+                "only 1 of 3 members are reachable");
         assertHeld(
                 Stores.of(5, 0, 3, 2, 2).down(3).down(2),
                 Map.of(Stores.id(3), true),
-                "other replicas are up and sound, 2 are needed");
+                "other healthy replicas and needs 2");
         Stores two = Stores.of(6, 3, 3, 2, 2).down(2).down(5);
         RingMachine.Changed changed =
                 (RingMachine.Changed) two.step(THREE.replacing(Map.of(Stores.id(2), true, Stores.id(5), true)));
@@ -381,9 +386,12 @@ class RingMachineTest {
                         THREE.replacing(Map.of(Stores.id(2), true, Stores.id(3), true)),
                         domains.reports(THREE),
                         Pace.defaults()))
-                .satisfies(next -> assertThat(waits(next))
-                        .anySatisfy(wait -> assertThat(wait.why())
-                                .contains("demo-2, of another fault domain, is being replaced; one at a time")));
+                .satisfies(
+                        next -> assertThat(waits(next))
+                                .anySatisfy(
+                                        wait -> assertThat(wait.why())
+                                                .contains(
+                                                        "demo-2 in another failure domain is being replaced, and only one domain is replaced at a time")));
     }
 
     @Test
@@ -405,7 +413,7 @@ class RingMachineTest {
 
         assertThat(waits(stores.step(led.replacing(Map.of(Stores.id(1), false)))))
                 .extracting(RingMachine.Wait::why)
-                .containsExactly("is not given up: only 1 of 2 members are heard");
+                .containsExactly("cannot be replaced: only 1 of 2 members are reachable");
         assertThat(stores.run(led.replacing(Map.of(Stores.id(1), true)).joining(List.of(Stores.pod(1, 9, 0)))))
                 .isEqualTo(new RingMachine.Settled());
         assertThat(stores.ring.members()).extracting(Member::getStoreId).containsExactly(Stores.id(0), Stores.id(9));
@@ -448,8 +456,9 @@ class RingMachineTest {
 
     private static void assertHeld(Stores stores, Map<String, Boolean> replace, String why) {
         assertThat(waits(stores.step(THREE.replacing(replace))))
-                .anySatisfy(wait ->
-                        assertThat(wait.why()).startsWith("is not given up: ").contains(why));
+                .anySatisfy(wait -> assertThat(wait.why())
+                        .startsWith("cannot be replaced: ")
+                        .contains(why));
     }
 
     @Test

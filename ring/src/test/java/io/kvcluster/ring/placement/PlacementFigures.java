@@ -11,8 +11,9 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * What placements look like, as tables: how many distinct replica sets there are (each is one way to lose data), how evenly replicas
- * and primaries lie, and what moves when members come and go. Pure and the same on every machine, but for the times.
+ * Prints Markdown tables of placement quality: the number of distinct replica sets (losing all members of one set loses
+ * data), the balance of replicas and primaries, and the replicas moved by scaling. Only the timings depend on the
+ * machine.
  */
 final class PlacementFigures {
     private static final int COPIES = 3;
@@ -24,9 +25,10 @@ final class PlacementFigures {
     private PlacementFigures() {}
 
     public static void main(String[] arguments) {
-        System.out.printf(Locale.ROOT, "%d partitions, %d copies, members of equal weight.%n%n", PARTITIONS, COPIES);
+        System.out.printf(
+                Locale.ROOT, "%d partitions, replication factor %d, members of equal weight.%n%n", PARTITIONS, COPIES);
         System.out.println(
-                "| members | zones | distinct sets, first placement | grown one by one | at random | any 3 lost lose data: first | grown | at random | replicas a member | primaries a member | time |");
+                "| Members | Zones | Replica sets: initial | Replica sets: grown | Replica sets: random | Loss risk: initial | Loss risk: grown | Loss risk: random | Replicas per member | Primaries per member | Time |");
         System.out.println("|---|---|---|---|---|---|---|---|---|---|---|");
         for (int zones : ZONES) {
             Grown grown = new Grown(zones);
@@ -38,7 +40,7 @@ final class PlacementFigures {
         }
         System.out.println();
         System.out.println(
-                "| from | to | zones | replicas that move | fair share of those that come or go | of all replicas |");
+                "| Members before | Members after | Zones | Replicas moved | Fair share of added or removed members | Share of all replicas |");
         System.out.println("|---|---|---|---|---|---|");
         for (int zones : new int[] {1, 3}) {
             for (int[] change : new int[][] {{3, 4}, {3, 6}, {6, 3}, {6, 9}, {9, 6}, {12, 13}, {24, 25}, {60, 57}}) {
@@ -47,7 +49,7 @@ final class PlacementFigures {
         }
     }
 
-    /** A cluster that grew from three members, one after the other. */
+    /** A cluster that grows from its minimum size, one member at a time. */
     private static final class Grown {
         private final int zones;
         private int members;
@@ -125,7 +127,10 @@ final class PlacementFigures {
         return (Placement.Placed) Placement.place(candidates, current, COPIES, PARTITIONS);
     }
 
-    /** Each partition by itself on members of distinct zones where there are as many: what hashing with tokens comes to. */
+    /**
+     * Places each partition independently at random, in distinct zones if there are enough. This approximates
+     * token-based consistent hashing.
+     */
     private static List<List<Integer>> atRandom(int members, int zones, Random random) {
         List<List<Integer>> placement = new ArrayList<>();
         List<Integer> all = new ArrayList<>();

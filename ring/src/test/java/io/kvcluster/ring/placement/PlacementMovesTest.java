@@ -289,8 +289,8 @@ class PlacementMovesTest {
     void theNumberOfPartitionsIsFixed() {
         assertThat(Placement.place(members(3, 1), List.of(List.of(0)), 3, 8))
                 .isEqualTo(
-                        new Placement.Unplaceable("there are 1 partitions now, but 8 are to be placed: their number is"
-                                + " fixed when the cluster is made"));
+                        new Placement.Unplaceable(
+                                "the ring has 1 partitions, but 8 were requested; the partition count is fixed when the cluster is created"));
     }
 
     private static List<Candidate> members(int count, int zones) {

@@ -169,15 +169,14 @@ class PlacementTest {
     @Test
     void asksForEnoughMembersAndSensibleNumbers() {
         assertThat(why(candidates(2), 3, 64))
-                .isEqualTo("there are 2 members that may hold partitions, but 3 copies need 3..256");
-        assertThat(why(candidates(257), 3, 64)).startsWith("there are 257 members");
+                .isEqualTo("2 members can hold partitions, but replication factor 3 needs 3..256");
+        assertThat(why(candidates(257), 3, 64)).startsWith("257 members can hold partitions");
         assertThat(why(candidates(3), 0, 64)).isEqualTo("replicationFactor is 0, but must be in 1..7");
         assertThat(why(candidates(8), 8, 64)).isEqualTo("replicationFactor is 8, but must be in 1..7");
         assertThat(why(candidates(3), 3, 48)).isEqualTo("partitions is 48, but must be a power of two in 8..1024");
         assertThat(why(List.of(new Candidate(1, "", 1), new Candidate(1, "", 1)), 1, 8))
-                .isEqualTo("member index 1 is negative or named twice");
-        assertThat(why(List.of(new Candidate(-1, "", 1)), 1, 8))
-                .isEqualTo("member index -1 is negative or named twice");
+                .isEqualTo("member index 1 is negative or duplicated");
+        assertThat(why(List.of(new Candidate(-1, "", 1)), 1, 8)).isEqualTo("member index -1 is negative or duplicated");
         assertThat(why(List.of(new Candidate(1, "", 0)), 1, 8))
                 .isEqualTo("weight of member 1 is 0, but must be in 1..1000");
         assertThat(why(List.of(new Candidate(1, "", 1_001)), 1, 8))

@@ -46,7 +46,7 @@ class SharesTest {
     void whatCannotBeDividedIsAnError() {
         assertThatThrownBy(() -> Shares.divide(21, new int[] {1, 1}, zeros(2), all(2, 10)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("floors 0 and caps 20 leave no way to divide 21");
+                .hasMessage("floors 0 and caps 20 make it impossible to divide 21");
         assertThatThrownBy(() -> Shares.divide(1, new int[] {1, 1}, new int[] {1, 1}, all(2, 10)))
                 .isInstanceOf(IllegalArgumentException.class);
     }
