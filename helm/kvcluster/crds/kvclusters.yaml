@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "6"
+    kvcluster.io/revision: "7"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -56,17 +56,18 @@ spec:
     name: v1beta1
     schema:
       openAPIV3Schema:
-        description: 'A replicated key-value store: storage pods, the ring that spreads
-          keys over them, and their volumes.'
+        description: 'A replicated key-value store: its storage pods, their volumes,
+          and the ring that assigns keys to them.'
         properties:
           spec:
+            description: The desired state of the cluster.
             properties:
               conflictResolution:
                 default: LastWriterWins
-                description: What becomes of concurrent writes to a key. LastWriterWins
-                  keeps the one with the greatest version; Siblings keeps all until
-                  a write that has seen them; Custom merges them by the resolver that
-                  resolver names.
+                description: How concurrent writes to a key are resolved. LastWriterWins
+                  keeps the value with the highest version. Siblings keeps all values
+                  until a write whose context includes them replaces them. Custom
+                  merges the values with the resolver named in resolver.
                 enum:
                 - Custom
                 - LastWriterWins
@@ -74,8 +75,9 @@ spec:
                 type: string
               defaultConsistency:
                 default: Eventual
-                description: The consistency level of requests that name none. Strong
-                  needs conflictResolution LastWriterWins.
+                description: Consistency level of requests that do not specify one.
+                  Quorum, All and Strong are linearizable; Eventual is not. Strong
+                  requires conflictResolution LastWriterWins.
                 enum:
                 - All
                 - Eventual
@@ -86,32 +88,32 @@ spec:
                 type: string
               durability:
                 default: Fsync
-                description: 'When a write is acknowledged. Fsync: after the log is
-                  forced to disk. Periodic: before; a crash of the machine can lose
-                  the last fsyncIntervalMillis of that replica.'
+                description: 'When a replica acknowledges a write. Fsync: after the
+                  log is synced to disk. Periodic: before the sync, so a machine crash
+                  can lose that replica''s writes of the last fsyncIntervalMillis.'
                 enum:
                 - Fsync
                 - Periodic
                 type: string
               electionTimeoutMillis:
-                description: 'How long a Raft follower waits for its leader before
-                  it starts an election, in milliseconds. Raise it if slow disks or
-                  networks cause needless elections; failover then takes longer. Absent:
-                  500. Changing it restarts the pods one at a time.'
+                description: How long a Raft follower waits for its leader before
+                  it starts an election, in milliseconds. Defaults to 500. Raise it
+                  if slow disks or networks cause unnecessary elections; failover
+                  then takes longer. Changing it restarts the pods one at a time.
                 maximum: 30000.0
                 minimum: 500.0
                 type: integer
               faultInjection:
-                description: Faults on purpose, for experiments with mode SingleLeader.
-                  A Warning condition says that they are on.
+                description: Injects faults for experiments. Requires mode SingleLeader.
+                  The operator sets the Warning condition while faults are enabled.
                 properties:
                   replicationDelay:
-                    description: The leader sends writes to its followers so much
-                      later, by chance between min and max. Votes and heartbeats are
-                      not delayed.
+                    description: Delays replication from the leader to its followers
+                      by a random duration between min and max. Votes and heartbeats
+                      are not delayed.
                     properties:
                       max:
-                        description: 'At most so long: 0ms to 10s. Absent: as min.'
+                        description: Maximum delay, from 0ms to 10s. Defaults to min.
                         pattern: ^[0-9]{1,5}(ms|s)$
                         type: string
                         x-kubernetes-validations:
@@ -119,11 +121,12 @@ spec:
                           reason: FieldValueInvalid
                           rule: duration(self) <= duration('10s')
                       members:
-                        description: Followers with bounds of their own.
+                        description: Overrides for individual followers.
                         items:
                           properties:
                             max:
-                              description: As above.
+                              description: Maximum delay for this follower, from 0ms
+                                to 10s. Defaults to this follower's min.
                               pattern: ^[0-9]{1,5}(ms|s)$
                               type: string
                               x-kubernetes-validations:
@@ -134,7 +137,8 @@ spec:
                                 reason: FieldValueInvalid
                                 rule: duration(self) <= duration('10s')
                             min:
-                              description: As above.
+                              description: Minimum delay for this follower, from 0ms
+                                to 10s. Defaults to 0ms.
                               pattern: ^[0-9]{1,5}(ms|s)$
                               type: string
                               x-kubernetes-validations:
@@ -145,7 +149,7 @@ spec:
                                 reason: FieldValueInvalid
                                 rule: duration(self) <= duration('10s')
                             name:
-                              description: The pod.
+                              description: Name of the follower's pod.
                               maxLength: 63
                               minLength: 1
                               type: string
@@ -153,7 +157,7 @@ spec:
                         maxItems: 7
                         type: array
                       min:
-                        description: 'At least so long: 0ms to 10s. Absent: 0ms.'
+                        description: Minimum delay, from 0ms to 10s. Defaults to 0ms.
                         pattern: ^[0-9]{1,5}(ms|s)$
                         type: string
                         x-kubernetes-validations:
@@ -163,8 +167,8 @@ spec:
                     type: object
                 type: object
               fsyncIntervalMillis:
-                description: 'With durability Periodic: how often the log is forced,
-                  in milliseconds.'
+                description: Interval between log syncs, in milliseconds. Required
+                  if durability is Periodic, and not allowed otherwise.
                 maximum: 10000.0
                 minimum: 1.0
                 type: integer
@@ -172,12 +176,12 @@ spec:
                 default:
                   downAfter: 5s
                   replaceAfter: 5m
-                description: How failures are noticed.
+                description: Timeouts for failure detection and automatic member replacement.
                 properties:
                   downAfter:
                     default: 5s
-                    description: 'A member that was not heard of for this long is
-                      shown as down: 2s to 10m.'
+                    description: How long a member may be unreachable before it is
+                      reported as down. A duration from 2s to 10m, in ms, s or m.
                     maxLength: 12
                     minLength: 2
                     pattern: ^[1-9][0-9]{0,8}(ms|s|m)$
@@ -191,10 +195,11 @@ spec:
                         duration('10m')
                   replaceAfter:
                     default: 5m
-                    description: 'A member that is down for this long is given up:
-                      its partitions move to others, where that leaves no fewer than
-                      replicationFactor members. When it returns it is emptied and
-                      joins anew. 10s to 168h, at least downAfter.'
+                    description: How long a member may be down before it is replaced.
+                      Its partitions move to other members, provided that at least
+                      replicationFactor members remain. If it returns after the replacement,
+                      its data is erased and it joins as a new member. A duration
+                      from 10s to 168h, in ms, s, m or h, and at least downAfter.
                     maxLength: 12
                     minLength: 2
                     pattern: ^[1-9][0-9]{0,8}(ms|s|m|h)$
@@ -208,15 +213,17 @@ spec:
                         duration('168h')
                 type: object
               image:
-                description: 'Image of the storage pods. Absent: the one that belongs
-                  to the operator''s version.'
+                description: Container image of the storage pods. Defaults to the
+                  node image configured in the operator (Helm value nodeImage).
                 maxLength: 512
                 minLength: 1
                 pattern: ^[^\s]+$
                 type: string
               imagePullPolicy:
                 default: IfNotPresent
-                description: When the kubelet pulls the image.
+                description: Pull policy of the storage node image. If image is omitted,
+                  IfNotPresent selects the policy configured in the operator (Helm
+                  value nodeImage.pullPolicy).
                 enum:
                 - Always
                 - IfNotPresent
@@ -224,18 +231,19 @@ spec:
                 type: string
               mode:
                 default: Leaderless
-                description: 'How replicas agree. Leaderless: any replica coordinates,
-                  quorums decide. SingleLeader: one member takes all writes, and quorums.write
-                  copies make one; replicationFactor equals replicas. It can be changed
-                  while the cluster is in use.'
+                description: 'Replication mode. Leaderless: any replica coordinates
+                  requests, using quorums. SingleLeader: one member accepts all writes
+                  and acknowledges each once quorums.write replicas have it; replicationFactor
+                  must equal replicas. The mode can be changed while the cluster is
+                  serving.'
                 enum:
                 - Leaderless
                 - SingleLeader
                 type: string
               partitions:
                 default: 64
-                description: Parts of the key space, the unit of placement. A power
-                  of two. Immutable.
+                description: Number of partitions into which the key space is divided.
+                  A partition is the unit of placement. Must be a power of two. Immutable.
                 maximum: 1024.0
                 minimum: 8.0
                 type: integer
@@ -250,8 +258,8 @@ spec:
                     1024'''
                   reason: FieldValueInvalid
                   rule: self in [8, 16, 32, 64, 128, 256, 512, 1024]
-                - message: 'spec.partitions is immutable: with another number, keys
-                    would belong to other partitions'
+                - message: spec.partitions is immutable, because keys would map to
+                    different partitions
                   messageExpression: '''spec.partitions is immutable: it was '' +
                     (oldSelf >= 1000 ? ''0123456789''.substring(oldSelf / 1000 % 10,
                     oldSelf / 1000 % 10 + 1) : '''') + (oldSelf >= 100 ? ''0123456789''.substring(oldSelf
@@ -263,65 +271,68 @@ spec:
                     / 1000 % 10 + 1) : '''') + (self >= 100 ? ''0123456789''.substring(self
                     / 100 % 10, self / 100 % 10 + 1) : '''') + (self >= 10 ? ''0123456789''.substring(self
                     / 10 % 10, self / 10 % 10 + 1) : '''') + ''0123456789''.substring(self
-                    % 10, self % 10 + 1)) + '', keys would belong to other partitions'''
+                    % 10, self % 10 + 1)) + '', because keys would map to different
+                    partitions'''
                   reason: FieldValueInvalid
                   rule: self == oldSelf
               paused:
                 default: false
-                description: 'True: the operator observes and reports, but changes
-                  nothing. Deletion still works.'
+                description: If true, the operator keeps updating the status but makes
+                  no other changes. The cluster can still be deleted.
                 type: boolean
               podTemplate:
-                description: Overlay on the pod template that the operator makes (strategic
-                  merge; the storage container is named storage-node). It cannot change
-                  the operator's own labels, ports, environment or data volume.
+                description: Strategic merge patch for the pod template that the operator
+                  generates. The storage container is named storage-node. The patch
+                  cannot change the labels, ports, environment variables or data volume
+                  that the operator manages.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               quorums:
-                description: 'Quorums of level eventual. Level quorum always asks
-                  a majority, level all every replica. Absent: a majority of replicationFactor.
-                  read + write <= replicationFactor is allowed and shown as a Warning
-                  condition: reads may then miss acknowledged writes. With mode SingleLeader,
-                  write is the number of copies that make a write at any level, and
-                  read says nothing.'
+                description: Read and write quorums of consistency level Eventual.
+                  Each defaults to a majority of replicationFactor. Level Quorum always
+                  uses a majority, and level All uses every replica. If read + write
+                  <= replicationFactor, reads may miss acknowledged writes and the
+                  operator sets the Warning condition. In SingleLeader mode, write
+                  applies at every consistency level and read is ignored.
                 properties:
                   read:
-                    description: 'Replicas that answer a read. At most replicationFactor.
-                      Absent: a majority.'
+                    description: Number of replicas that must respond to a read. Must
+                      not exceed replicationFactor. Defaults to a majority.
                     maximum: 7.0
                     minimum: 1.0
                     type: integer
                   write:
-                    description: 'Replicas that acknowledge a write. At most replicationFactor.
-                      Absent: a majority.'
+                    description: Number of replicas that must acknowledge a write.
+                      Must not exceed replicationFactor. Defaults to a majority.
                     maximum: 7.0
                     minimum: 1.0
                     type: integer
                 type: object
               replicas:
                 default: 3
-                description: Storage pods, spread over the zones in turn.
+                description: Number of storage pods. Pods are distributed round-robin
+                  across the zones.
                 maximum: 256.0
                 minimum: 1.0
                 type: integer
               replicationFactor:
                 default: 3
-                description: Copies of each key. At most replicas.
+                description: Number of replicas of each key. Must not exceed replicas.
                 maximum: 7.0
                 minimum: 1.0
                 type: integer
               resolver:
-                description: 'With conflictResolution Custom, and only then: the name
-                  of a ConflictResolver in a jar of the pods'' resolver directory,
-                  /resolvers, which podTemplate mounts.'
+                description: Name of the ConflictResolver that merges concurrent values.
+                  Required if conflictResolution is Custom, and not allowed otherwise.
+                  Use podTemplate to mount the resolver's JAR in /resolvers.
                 maxLength: 63
                 minLength: 1
                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                 type: string
               resources:
-                description: Requests and limits of the storage container, in place
-                  of the defaults, which request 100m of cpu and 512Mi of memory.
-                  podTemplate, where it names the same, goes first.
+                description: Resource requests and limits of the storage container.
+                  They replace the defaults, which request 100m of CPU and 512Mi of
+                  memory. Values in podTemplate take precedence.
                 properties:
                   limits:
                     additionalProperties:
@@ -329,9 +340,9 @@ spec:
                       - type: integer
                       - type: string
                       x-kubernetes-int-or-string: true
-                    description: What the container may use at most. The process sizes
-                      its memory by limits.memory; less than 512Mi is too small for
-                      it.
+                    description: Maximum resources that the container may use. The
+                      node sizes its memory from limits.memory and needs at least
+                      512Mi.
                     type: object
                   requests:
                     additionalProperties:
@@ -339,28 +350,28 @@ spec:
                       - type: integer
                       - type: string
                       x-kubernetes-int-or-string: true
-                    description: 'What the machine keeps free for the pod, such as
-                      cpu: 500m, memory: 1Gi.'
+                    description: 'Resources reserved for the container, such as cpu:
+                      500m and memory: 1Gi.'
                     type: object
                 type: object
               stopped:
                 default: false
-                description: 'True: no storage pod runs. Volumes and ring stay, nobody
-                  takes the members'' place, and false starts them again with their
-                  data.'
+                description: If true, all storage pods are stopped. The volumes and
+                  the ring are kept, and no member is replaced. Set it to false to
+                  restart the pods with their data.
                 type: boolean
               storage:
                 default:
                   size: 10Gi
                   reclaim: Retain
-                description: The volume of each pod.
+                description: The data volume of each pod.
                 properties:
                   reclaim:
                     default: Retain
-                    description: 'What becomes of the volume claims when the KvCluster
-                      is deleted. Retain: kept, and found again by a KvCluster of
-                      the same name. Delete: deleted. Quarantine: kept and labelled,
-                      and not used again until a human removes the label.'
+                    description: How the PVCs are handled when the KvCluster is deleted.
+                      Retain keeps them for reuse by a KvCluster of the same name.
+                      Delete deletes them. Quarantine keeps them with a label that
+                      prevents reuse until an administrator removes it.
                     enum:
                     - Delete
                     - Quarantine
@@ -368,8 +379,8 @@ spec:
                     type: string
                   size:
                     default: 10Gi
-                    description: Size of each volume, a quantity such as 10Gi, or
-                      a number of bytes. May only grow.
+                    description: Size of each volume, as a quantity such as 10Gi or
+                      a number of bytes. At least 64Mi. Can be increased but not decreased.
                     maxLength: 24
                     minLength: 1
                     pattern: ^[0-9]{1,15}(\.[0-9]{1,3})?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$
@@ -388,8 +399,8 @@ spec:
                       rule: quantity(string(self)).compareTo(quantity(string(oldSelf)))
                         >= 0
                   storageClassName:
-                    description: 'Storage class. Absent: the default of the Kubernetes
-                      cluster. Immutable.'
+                    description: StorageClass of the volumes. Defaults to the default
+                      class of the Kubernetes cluster. Immutable.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -403,12 +414,14 @@ spec:
                   rule: has(self.storageClassName) == has(oldSelf.storageClassName)
                     && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
               topology:
-                description: 'The zones to spread over, one StatefulSet for each.
-                  Absent: one StatefulSet, no zones.'
+                description: Zones across which pods and replicas are spread, with
+                  one StatefulSet per zone. If omitted, the cluster has one StatefulSet
+                  and no zones. Cannot be added or removed after creation.
                 properties:
                   key:
                     default: topology.kubernetes.io/zone
-                    description: Node label that holds the zone. Immutable.
+                    description: Label of Kubernetes nodes that identifies their zone.
+                      Immutable.
                     maxLength: 253
                     minLength: 1
                     pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -418,9 +431,10 @@ spec:
                       reason: FieldValueForbidden
                       rule: self == oldSelf
                   zones:
-                    description: Values of the label. Pods are dealt to them in turn.
-                      Zones can be added. One without members can be taken away again;
-                      one with members is held until it is named again.
+                    description: Zone names, as values of the label in key. Pods are
+                      distributed round-robin across them. Zones can be added, and
+                      a zone without members can be removed. Removing a zone that
+                      has members is blocked until the zone is listed again.
                     items:
                       maxLength: 63
                       minLength: 1
@@ -430,8 +444,7 @@ spec:
                     minItems: 1
                     type: array
                     x-kubernetes-validations:
-                    - message: spec.topology.zones names a zone twice; each zone may
-                        be named once
+                    - message: spec.topology.zones must not contain duplicates
                       reason: FieldValueInvalid
                       rule: self.all(z, self.exists_one(y, y == z))
                 required:
@@ -469,26 +482,26 @@ spec:
               rule: '!has(self.quorums) || !has(self.quorums.write) || self.quorums.write
                 <= self.replicationFactor'
             - fieldPath: .replicationFactor
-              message: 'with mode SingleLeader each member holds every key: replicationFactor
-                must equal replicas'
+              message: replicationFactor must equal replicas in SingleLeader mode,
+                because every member stores every key
               messageExpression: '''spec.replicationFactor is '' + ''0123456789''.substring(self.replicationFactor,
                 self.replicationFactor + 1) + '' but must equal spec.replicas, which
                 is '' + (self.replicas > 999 ? ''over 999'' : (self.replicas >= 100
                 ? ''0123456789''.substring(self.replicas / 100 % 10, self.replicas
                 / 100 % 10 + 1) : '''') + (self.replicas >= 10 ? ''0123456789''.substring(self.replicas
                 / 10 % 10, self.replicas / 10 % 10 + 1) : '''') + ''0123456789''.substring(self.replicas
-                % 10, self.replicas % 10 + 1)) + '', with spec.mode SingleLeader:
-                each member holds every key'''
+                % 10, self.replicas % 10 + 1)) + '', with spec.mode SingleLeader,
+                because every member stores every key'''
               reason: FieldValueInvalid
               rule: self.mode != 'SingleLeader' || self.replicationFactor == self.replicas
             - fieldPath: .mode
-              message: 'spec.mode can be SingleLeader only when spec.conflictResolution
-                is LastWriterWins: one leader keeps one value of a key'
+              message: spec.mode can be SingleLeader only when spec.conflictResolution
+                is LastWriterWins, because the leader stores one value per key
               reason: FieldValueInvalid
               rule: self.mode != 'SingleLeader' || self.conflictResolution == 'LastWriterWins'
             - fieldPath: .faultInjection
-              message: 'spec.faultInjection needs spec.mode SingleLeader: it delays
-                what the leader sends'
+              message: spec.faultInjection needs spec.mode SingleLeader, because it
+                delays replication from the leader
               reason: FieldValueInvalid
               rule: '!has(self.faultInjection) || self.mode == ''SingleLeader'''
             - fieldPath: .replicas
@@ -505,8 +518,8 @@ spec:
                 / 100 % 10, self.partitions / 100 % 10 + 1) : '''') + (self.partitions
                 >= 10 ? ''0123456789''.substring(self.partitions / 10 % 10, self.partitions
                 / 10 % 10 + 1) : '''') + ''0123456789''.substring(self.partitions
-                % 10, self.partitions % 10 + 1)) + '': a pod without a partition does
-                nothing'''
+                % 10, self.partitions % 10 + 1)) + '', because every pod needs at
+                least one partition'''
               reason: FieldValueInvalid
               rule: self.replicas <= self.partitions
             - fieldPath: .topology
@@ -535,65 +548,77 @@ spec:
               rule: '!has(self.healing) || duration(self.healing.replaceAfter) >=
                 duration(self.healing.downAfter)'
             - fieldPath: .fsyncIntervalMillis
-              message: 'spec.fsyncIntervalMillis must be given when spec.durability
-                is Periodic, and only then: Fsync forces the log before each acknowledgement'
+              message: spec.fsyncIntervalMillis must be set when spec.durability is
+                Periodic, and omitted otherwise
               reason: FieldValueInvalid
               rule: 'self.durability == ''Periodic'' ? has(self.fsyncIntervalMillis)
                 : !has(self.fsyncIntervalMillis)'
             - fieldPath: .resolver
-              message: 'spec.resolver must be given when spec.conflictResolution is
-                Custom, and only then: it names the resolver'
+              message: spec.resolver must be set when spec.conflictResolution is Custom,
+                and omitted otherwise
               reason: FieldValueInvalid
               rule: 'self.conflictResolution == ''Custom'' ? has(self.resolver) :
                 !has(self.resolver)'
             - fieldPath: .defaultConsistency
-              message: 'spec.defaultConsistency can be Strong only when spec.conflictResolution
-                is LastWriterWins: a Raft group keeps one value of a key'
+              message: spec.defaultConsistency can be Strong only when spec.conflictResolution
+                is LastWriterWins, because a Raft group stores one value per key
               reason: FieldValueInvalid
               rule: self.defaultConsistency != 'Strong' || self.conflictResolution
                 == 'LastWriterWins'
           status:
+            description: The observed state of the cluster, written by the operator.
             properties:
               blockedBy:
-                description: 'What the operator waits for: each with what would end
-                  the wait.'
+                description: Problems that block the operator's progress, each with
+                  a remedy.
                 items:
                   properties:
                     check:
-                      description: The rule that holds things up, in CamelCase.
+                      description: Name of the check that blocks progress, in CamelCase.
                       type: string
                     message:
-                      description: What is found, a sentence.
+                      description: Description of the problem.
                       type: string
                     nextCheck:
-                      description: 'When it is looked at again: an interval or an
-                        event.'
+                      description: The interval or event after which the operator
+                        checks again.
                       type: string
                     object:
-                      description: What it is about, as Kind/name or a field.
+                      description: The affected object as Kind/name, or the affected
+                        field.
                       type: string
                     remedy:
-                      description: What would end the wait.
+                      description: The action or event that resolves the problem.
                       type: string
                     since:
-                      description: Since when, RFC 3339.
+                      description: Time when the problem was first observed, in RFC
+                        3339 format.
                       type: string
                   type: object
                 type: array
               conditions:
+                description: 'Standard Kubernetes conditions: Ready, Available, Progressing,
+                  Degraded and Warning.'
                 items:
                   properties:
                     lastTransitionTime:
+                      description: Time when the status last changed, in RFC 3339
+                        format.
                       type: string
                     message:
+                      description: Human-readable details.
                       type: string
                     observedGeneration:
+                      description: The metadata.generation that this condition describes.
                       type: integer
                     reason:
+                      description: Machine-readable cause of the status, in CamelCase.
                       type: string
                     status:
+                      description: True, False or Unknown.
                       type: string
                     type:
+                      description: Type of the condition.
                       type: string
                   required:
                   - type
@@ -603,150 +628,167 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               leader:
-                description: 'With mode SingleLeader: the pod that takes all writes;
-                  absent while there is none, and without that mode.'
+                description: The pod that accepts writes in SingleLeader mode. Omitted
+                  while there is no leader, and in Leaderless mode.
                 type: string
               members:
+                description: The members of the ring, and the pods that have yet to
+                  join it.
                 items:
                   properties:
                     address:
-                      description: Address of the pod now; absent while it has none.
+                      description: Current address of the pod. Omitted while it has
+                        none.
                       type: string
                     epoch:
-                      description: Epoch of the ring that it uses, as reported last.
+                      description: Ring epoch that the node last reported.
                       type: integer
                     live:
-                      description: Whether the operator hears of it.
+                      description: Whether the operator can reach the node.
                       type: boolean
                     name:
-                      description: The pod.
+                      description: Name of the pod.
                       type: string
                     ownedPartitions:
-                      description: Partitions that it holds by the ring.
+                      description: Number of partitions that the ring assigns to the
+                        member.
                       type: integer
                     problem:
-                      description: 'Why a live member does not serve fully: NotServing,
-                        ClockSkew, MembersDisconnected, DiskFull, ReplicasSuspect
-                        or LeaderUnreachable. Absent if it is healthy or not live.'
+                      description: 'Reason why a live member is not fully serving:
+                        NotServing, ClockSkew, MembersDisconnected, DiskFull, ReplicasSuspect
+                        or LeaderUnreachable. Omitted if the member is healthy or
+                        not live.'
                       type: string
                     since:
-                      description: Since when live has its value, RFC 3339.
+                      description: Time when live last changed, in RFC 3339 format.
                       type: string
                     state:
-                      description: State in the ring (NORMAL), or what stands in the
-                        way of it (PENDING, LOST_STORE).
+                      description: 'State in the ring: JOINING, NORMAL, LEAVING or
+                        REPLACED. LOST_STORE means that the pod no longer has the
+                        member''s data directory. A pod that is not a member shows
+                        the phase that its node reports, or PENDING before the first
+                        report.'
                       type: string
                     storeId:
-                      description: Identity of the data directory. Absent until the
-                        node reported it.
+                      description: ID of the pod's data directory. Omitted until the
+                        node has reported it.
                       type: string
                     zone:
+                      description: Zone of the pod. Omitted if it has none.
                       type: string
                   type: object
                 type: array
               observedGeneration:
-                description: metadata.generation of the spec that this status is about.
+                description: The metadata.generation that this status describes.
                 type: integer
               operation:
-                description: The change of members, copies or quorums that is under
-                  way; absent when there is none.
+                description: The change of members, replication factor, quorums or
+                  mode that is in progress. Omitted if there is none.
                 properties:
                   blockedBy:
-                    description: What the next step waits for; absent while one is
-                      being done.
+                    description: Reason why the next step is waiting. Omitted while
+                      a step is running.
                     type: string
                   bytesLeft:
-                    description: About what is left to copy, bytes.
+                    description: Estimated bytes left to copy.
                     type: integer
                   bytesTotal:
-                    description: 'About what is copied in all, bytes: the most that
-                      was left at any moment.'
+                    description: 'Estimated total bytes to copy: the highest value
+                      that bytesLeft has had.'
                     type: integer
                   copiesDone:
-                    description: Copies of partitions that members got completely.
+                    description: Number of partition replicas that have been copied.
                     type: integer
                   copiesTotal:
-                    description: Copies of partitions that members get in all, as
-                      far as is known.
+                    description: Total number of partition replicas to copy, as currently
+                      known.
                     type: integer
                   goal:
-                    description: What the ring is to become.
+                    description: Description of the desired state.
                     type: string
                   joining:
-                    description: Pods that are to become members.
+                    description: Pods that are joining the ring.
                     items:
                       type: string
                     type: array
                   leaving:
-                    description: Members that are to leave.
+                    description: Members that are leaving the ring.
                     items:
                       type: string
                     type: array
                   lowestCopies:
-                    description: 'The fewest replicas, of those that there are, that
-                      a partition has on the way: a move itself takes none away.'
+                    description: Lowest number of existing replicas that any partition
+                      has during the operation. Moving a partition does not reduce
+                      its replica count.
                     type: integer
                   partitionsMoving:
-                    description: Partitions that the ring moves now.
+                    description: Number of partitions that are currently moving.
                     type: integer
                   since:
-                    description: Since when it is under way, RFC 3339.
+                    description: Time when the operation started, in RFC 3339 format.
                     type: string
                   type:
-                    description: ScaleUp, ScaleDown, ChangeCopies, ChangeQuorums,
-                      Replace or Rebalance.
+                    description: 'Kind of change: ScaleUp, ScaleDown, ChangeCopies
+                      (replication factor), ChangeQuorums, ChangeMode, Replace or
+                      Rebalance.'
                     type: string
                 type: object
               phase:
-                description: The state in a word, for people; programs read conditions.
+                description: 'One-word summary: Pending, Ready, Updating, Degraded,
+                  Unavailable, Paused, Stopping, Stopped or Invalid. Automation should
+                  use conditions instead.'
                 type: string
               quorums:
-                description: Read/write quorum of level eventual.
+                description: Read and write quorums of consistency level Eventual,
+                  such as 2/2.
                 type: string
               ready:
-                description: readyReplicas / spec.replicas.
+                description: Ready and desired pods, such as 2/3.
                 type: string
               readyReplicas:
-                description: Storage pods that are ready.
+                description: Number of ready storage pods.
                 type: integer
               replicas:
-                description: Storage pods that exist.
+                description: Number of storage pods, excluding those being deleted.
                 type: integer
               ring:
-                description: The ring as the ConfigMap holds it.
+                description: Summary of the ring, the table that assigns partitions
+                  to members, as stored in its ConfigMap.
                 properties:
                   clusterId:
-                    description: Made with the first ring, also a label of every volume
-                      claim.
+                    description: Unique ID generated with the first ring. Every PVC
+                      of the cluster carries it as a label.
                     type: string
                   epoch:
-                    description: Version of the ring; 0 before the first.
+                    description: Version of the ring, incremented with every change.
+                      0 before the first ring exists.
                     type: integer
                   partitions:
                     description: Number of partitions.
                     type: integer
                   underReplicatedPartitions:
-                    description: Partitions with fewer live replicas than the replication
-                      factor.
+                    description: Number of partitions with fewer live replicas than
+                      the replication factor.
                     type: integer
                 type: object
               selector:
                 description: Label selector of the storage pods.
                 type: string
               version:
-                description: Version of the storage software; several while they are
-                  mixed.
+                description: Version of the storage nodes. Lists several versions
+                  if the nodes differ, as during an upgrade.
                 type: string
             type: object
         required:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'metadata.name may have at most 30 characters: the names of pods
-            and volumes are made of it'
+        - message: metadata.name may have at most 30 characters, because pod and PVC
+            names are derived from it
           rule: size(self.metadata.name) <= 30
-        - message: 'metadata.name must start with a letter, end with a letter or digit
-            and consist of a-z, 0-9 and -: Services are named after it'
+        - message: metadata.name must start with a letter, end with a letter or digit
+            and consist of a-z, 0-9 and -, because Service names are derived from
+            it
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
     served: true
     storage: true

@@ -5,21 +5,22 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import org.jspecify.annotations.Nullable;
 
-/** One thing that the operator waits for. */
+/** A condition that prevents the operator from making progress. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Blocker(
-        @JsonPropertyDescription("The rule that holds things up, in CamelCase.")
+        @JsonPropertyDescription("Name of the check that blocks progress, in CamelCase.")
         String check,
 
-        @JsonPropertyDescription("What it is about, as Kind/name or a field.")
+        @JsonPropertyDescription("The affected object as Kind/name, or the affected field.")
         String object,
 
-        @JsonPropertyDescription("What is found, a sentence.")
+        @JsonPropertyDescription("Description of the problem.")
         String message,
 
-        @JsonPropertyDescription("Since when, RFC 3339.") @Nullable String since,
+        @JsonPropertyDescription("Time when the problem was first observed, in RFC 3339 format.") @Nullable String since,
 
-        @JsonPropertyDescription("When it is looked at again: an interval or an event.") @Nullable String nextCheck,
+        @JsonPropertyDescription("The interval or event after which the operator checks again.") @Nullable String nextCheck,
 
-        @JsonPropertyDescription("What would end the wait.") String remedy) {}
+        @JsonPropertyDescription("The action or event that resolves the problem.")
+        String remedy) {}

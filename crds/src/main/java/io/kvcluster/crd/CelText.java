@@ -1,9 +1,9 @@
 package io.kvcluster.crd;
 
 /**
- * Numbers as text in CEL message expressions, digit by digit: the API server estimates what an expression may cost and takes
- * {@code string(number)} for a text of any length, which no budget allows. A number with more digits than these is not cut but called
- * so.
+ * CEL expressions that format numbers digit by digit for validation messages. The API server's cost estimate treats
+ * {@code string(number)} as a string of unbounded length, which exceeds the cost budget. A number with too many digits
+ * is shown as, for example, "over 999".
  */
 final class CelText {
     private CelText() {}

@@ -2,7 +2,7 @@ package io.kvcluster.crd;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** The treatment of concurrent writes to one key. */
+/** How concurrent writes to one key are resolved. */
 public enum ConflictResolution {
     @JsonProperty("LastWriterWins")
     LAST_WRITER_WINS,

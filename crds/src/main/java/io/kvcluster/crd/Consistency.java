@@ -2,7 +2,7 @@ package io.kvcluster.crd;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** How many replicas an operation asks when it names no level itself. */
+/** The consistency level of requests that do not specify one. */
 public enum Consistency {
     @JsonProperty("Local")
     LOCAL,
@@ -19,7 +19,7 @@ public enum Consistency {
     @JsonProperty("All")
     ALL,
 
-    /** The Raft group of the key's partition decides. */
+    /** Requests go through the Raft group of the key's partition. */
     @JsonProperty("Strong")
     STRONG
 }

@@ -2,7 +2,7 @@ package io.kvcluster.crd;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** When a replica acknowledges: after its log is forced to disk, or before. */
+/** Whether a replica acknowledges a write after or before syncing its log to disk. */
 public enum Durability {
     @JsonProperty("Fsync")
     FSYNC,

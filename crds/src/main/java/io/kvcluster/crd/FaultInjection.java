@@ -5,10 +5,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import org.jspecify.annotations.Nullable;
 
-/** Faults on purpose, to see what they do. */
+/** Injected faults for experiments. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record FaultInjection(
         @JsonPropertyDescription(
-                "The leader sends writes to its followers so much later, by chance between min and max. Votes and heartbeats are not delayed.")
+                "Delays replication from the leader to its followers by a random duration between min and max. Votes and heartbeats are not delayed.")
         @Nullable ReplicationDelay replicationDelay) {}

@@ -8,10 +8,11 @@ import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import org.jspecify.annotations.Nullable;
 
-/** How failures are noticed, and when others take over. */
+/** Timeouts for failure detection and member replacement. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Healing(
-        @JsonPropertyDescription("A member that was not heard of for this long is shown as down: 2s to 10m.")
+        @JsonPropertyDescription(
+                "How long a member may be unreachable before it is reported as down. A duration from 2s to 10m, in ms, s or m.")
         @Default("5s")
         @Size(min = 2, max = 12) @Pattern("^[1-9][0-9]{0,8}(ms|s|m)$") @ValidationRule(
                 value = "duration(self) >= duration('2s') && duration(self) <= duration('10m')",
@@ -21,7 +22,7 @@ public record Healing(
         String downAfter,
 
         @JsonPropertyDescription(
-                "A member that is down for this long is given up: its partitions move to others, where that leaves no fewer than replicationFactor members. When it returns it is emptied and joins anew. 10s to 168h, at least downAfter.")
+                "How long a member may be down before it is replaced. Its partitions move to other members, provided that at least replicationFactor members remain. If it returns after the replacement, its data is erased and it joins as a new member. A duration from 10s to 168h, in ms, s, m or h, and at least downAfter.")
         @Default("5m")
         @Size(min = 2, max = 12) @Pattern("^[1-9][0-9]{0,8}(ms|s|m|h)$") @ValidationRule(
                 value = "duration(self) >= duration('10s') && duration(self) <= duration('168h')",

@@ -2,7 +2,7 @@ package io.kvcluster.crd;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** When the kubelet pulls the image. */
+/** The pull policy of the storage node image. */
 public enum ImagePullPolicy {
     @JsonProperty("Always")
     ALWAYS,

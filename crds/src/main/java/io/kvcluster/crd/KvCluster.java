@@ -13,21 +13,21 @@ import io.fabric8.kubernetes.model.annotation.Singular;
 import io.fabric8.kubernetes.model.annotation.Version;
 import org.jspecify.annotations.Nullable;
 
-/** A replicated key-value store: a set of storage pods, the ring that spreads keys over them, and their volumes. */
+/** A replicated key-value store: its storage pods, their volumes, and the ring that assigns keys to them. */
 @Group(KvCluster.GROUP)
 @Version(KvCluster.VERSION)
 @Kind(KvCluster.KIND)
 @Plural("kvclusters")
 @Singular("kvcluster")
 @ShortNames("kvc")
-@Categories("kv") // not "all": kubectl delete all --all would take the data
+@Categories("kv") // Not in the category "all", because "kubectl delete all --all" would delete the cluster.
 @ValidationRule(
         value = "size(self.metadata.name) <= 30",
-        message = "metadata.name may have at most 30 characters: the names of pods and volumes are made of it")
+        message = "metadata.name may have at most 30 characters, because pod and PVC names are derived from it")
 @ValidationRule(
         value = "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
-        message = "metadata.name must start with a letter, end with a letter or digit and consist of a-z, 0-9 and -:"
-                + " Services are named after it")
+        message = "metadata.name must start with a letter, end with a letter or digit and consist of a-z, 0-9 and -,"
+                + " because Service names are derived from it")
 @AdditionalPrinterColumn(name = "READY", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.ready")
 @AdditionalPrinterColumn(name = "RF", type = AdditionalPrinterColumn.Type.INTEGER, jsonPath = ".spec.replicationFactor")
 @AdditionalPrinterColumn(name = "R/W", type = AdditionalPrinterColumn.Type.STRING, jsonPath = ".status.quorums")
@@ -61,12 +61,12 @@ public final class KvCluster extends CustomResource<KvClusterSpec, KvClusterStat
     public static final String VERSION = "v1beta1";
     public static final String KIND = "KvCluster";
 
-    /** Where the generated CRD lies on the class path. */
+    /** Class path location of the generated CRD. */
     public static final String CRD_RESOURCE = "/io/kvcluster/crd/kvclusters.kvcluster.io-v1.yml";
 
     private static final long serialVersionUID = 1;
 
-    // Records have no empty constructor; absent is null until the API server answers.
+    // Records have no no-argument constructor, so spec and status are null until they are set or deserialized.
     @Override
     protected @Nullable KvClusterSpec initSpec() {
         return null;

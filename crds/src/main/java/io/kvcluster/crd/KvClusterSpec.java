@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The spec of a cluster. The compact constructor fills in the defaults of the schema, so a spec that never met an API server reads
- * the same.
+ * The desired state of a cluster. The compact constructor applies the schema's defaults, so a spec has the same values
+ * whether or not an API server has processed it.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
@@ -46,21 +46,21 @@ import org.jspecify.annotations.Nullable;
         value = "self.mode != 'SingleLeader' || self.replicationFactor == self.replicas",
         fieldPath = ".replicationFactor",
         reason = "FieldValueInvalid",
-        message = "with mode SingleLeader each member holds every key: replicationFactor must equal replicas",
+        message = "replicationFactor must equal replicas in SingleLeader mode, because every member stores every key",
         messageExpression = "'spec.replicationFactor is ' + " + CelText.REPLICATION_FACTOR
                 + " + ' but must equal spec.replicas, which is ' + " + CelText.REPLICAS
-                + " + ', with spec.mode SingleLeader: each member holds every key'")
+                + " + ', with spec.mode SingleLeader, because every member stores every key'")
 @ValidationRule(
         value = "self.mode != 'SingleLeader' || self.conflictResolution == 'LastWriterWins'",
         fieldPath = ".mode",
         reason = "FieldValueInvalid",
         message =
-                "spec.mode can be SingleLeader only when spec.conflictResolution is LastWriterWins: one leader keeps one value of a key")
+                "spec.mode can be SingleLeader only when spec.conflictResolution is LastWriterWins, because the leader stores one value per key")
 @ValidationRule(
         value = "!has(self.faultInjection) || self.mode == 'SingleLeader'",
         fieldPath = ".faultInjection",
         reason = "FieldValueInvalid",
-        message = "spec.faultInjection needs spec.mode SingleLeader: it delays what the leader sends")
+        message = "spec.faultInjection needs spec.mode SingleLeader, because it delays replication from the leader")
 @ValidationRule(
         value = "self.replicas <= self.partitions",
         fieldPath = ".replicas",
@@ -68,7 +68,7 @@ import org.jspecify.annotations.Nullable;
         message = "replicas must be at most partitions",
         messageExpression = "'spec.replicas is ' + " + CelText.REPLICAS
                 + " + ' but must be at most spec.partitions, which is ' + " + CelText.PARTITIONS
-                + " + ': a pod without a partition does nothing'")
+                + " + ', because every pod needs at least one partition'")
 @ValidationRule(
         value = "!has(self.topology) || size(self.topology.zones) <= self.replicas",
         fieldPath = ".topology",
@@ -92,53 +92,54 @@ import org.jspecify.annotations.Nullable;
         value = "self.durability == 'Periodic' ? has(self.fsyncIntervalMillis) : !has(self.fsyncIntervalMillis)",
         fieldPath = ".fsyncIntervalMillis",
         reason = "FieldValueInvalid",
-        message =
-                "spec.fsyncIntervalMillis must be given when spec.durability is Periodic, and only then: Fsync forces the log before each acknowledgement")
+        message = "spec.fsyncIntervalMillis must be set when spec.durability is Periodic, and omitted otherwise")
 @ValidationRule(
         value = "self.conflictResolution == 'Custom' ? has(self.resolver) : !has(self.resolver)",
         fieldPath = ".resolver",
         reason = "FieldValueInvalid",
-        message =
-                "spec.resolver must be given when spec.conflictResolution is Custom, and only then: it names the resolver")
+        message = "spec.resolver must be set when spec.conflictResolution is Custom, and omitted otherwise")
 @ValidationRule(
         value = "self.defaultConsistency != 'Strong' || self.conflictResolution == 'LastWriterWins'",
         fieldPath = ".defaultConsistency",
         reason = "FieldValueInvalid",
         message =
-                "spec.defaultConsistency can be Strong only when spec.conflictResolution is LastWriterWins: a Raft group keeps one value of a key")
+                "spec.defaultConsistency can be Strong only when spec.conflictResolution is LastWriterWins, because a Raft group stores one value per key")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KvClusterSpec(
-        @JsonPropertyDescription("Storage pods, spread over the zones in turn.")
+        @JsonPropertyDescription("Number of storage pods. Pods are distributed round-robin across the zones.")
         @Default("3")
         @Min(1) @Max(256) @SpecReplicas
         Integer replicas,
 
-        @JsonPropertyDescription("Copies of each key. At most replicas.") @Default("3") @Min(1) @Max(7) Integer replicationFactor,
+        @JsonPropertyDescription("Number of replicas of each key. Must not exceed replicas.")
+        @Default("3")
+        @Min(1) @Max(7) Integer replicationFactor,
 
         @JsonPropertyDescription(
-                "Quorums of level eventual. Level quorum always asks a majority, level all every replica. Absent: a majority of replicationFactor. read + write <= replicationFactor is allowed and shown as a Warning condition: reads may then miss acknowledged writes. With mode SingleLeader, write is the number of copies that make a write at any level, and read says nothing.")
+                "Read and write quorums of consistency level Eventual. Each defaults to a majority of replicationFactor. Level Quorum always uses a majority, and level All uses every replica. If read + write <= replicationFactor, reads may miss acknowledged writes and the operator sets the Warning condition. In SingleLeader mode, write applies at every consistency level and read is ignored.")
         @Nullable Quorums quorums,
 
         @JsonPropertyDescription(
-                "How replicas agree. Leaderless: any replica coordinates, quorums decide. SingleLeader: one member takes all writes, and quorums.write copies make one; replicationFactor equals replicas. It can be changed while the cluster is in use.")
+                "Replication mode. Leaderless: any replica coordinates requests, using quorums. SingleLeader: one member accepts all writes and acknowledges each once quorums.write replicas have it; replicationFactor must equal replicas. The mode can be changed while the cluster is serving.")
         @Default("Leaderless")
         Mode mode,
 
         @JsonPropertyDescription(
-                "The consistency level of requests that name none. Strong needs conflictResolution LastWriterWins.")
+                "Consistency level of requests that do not specify one. Quorum, All and Strong are linearizable; Eventual is not. Strong requires conflictResolution LastWriterWins.")
         @Default("Eventual")
         Consistency defaultConsistency,
 
         @JsonPropertyDescription(
-                "What becomes of concurrent writes to a key. LastWriterWins keeps the one with the greatest version; Siblings keeps all until a write that has seen them; Custom merges them by the resolver that resolver names.")
+                "How concurrent writes to a key are resolved. LastWriterWins keeps the value with the highest version. Siblings keeps all values until a write whose context includes them replaces them. Custom merges the values with the resolver named in resolver.")
         @Default("LastWriterWins")
         ConflictResolution conflictResolution,
 
         @JsonPropertyDescription(
-                "With conflictResolution Custom, and only then: the name of a ConflictResolver in a jar of the pods' resolver directory, /resolvers, which podTemplate mounts.")
+                "Name of the ConflictResolver that merges concurrent values. Required if conflictResolution is Custom, and not allowed otherwise. Use podTemplate to mount the resolver's JAR in /resolvers.")
         @Nullable @Size(min = 1, max = 63) @Pattern("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$") String resolver,
 
-        @JsonPropertyDescription("Parts of the key space, the unit of placement. A power of two. Immutable.")
+        @JsonPropertyDescription(
+                "Number of partitions into which the key space is divided. A partition is the unit of placement. Must be a power of two. Immutable.")
         @Default("64")
         @Min(8) @Max(1024) @ValidationRule(
                 value = "self in [8, 16, 32, 64, 128, 256, 512, 1024]",
@@ -149,63 +150,69 @@ public record KvClusterSpec(
         @ValidationRule(
                 value = "self == oldSelf",
                 reason = "FieldValueInvalid",
-                message = "spec.partitions is immutable: with another number, keys would belong to other partitions",
-                messageExpression = "'spec.partitions is immutable: it was ' + " + CelText.OLD_SELF
-                        + " + ' and cannot become ' + " + CelText.SELF + " + ', keys would belong to other partitions'")
+                message = "spec.partitions is immutable, because keys would map to different partitions",
+                messageExpression =
+                        "'spec.partitions is immutable: it was ' + " + CelText.OLD_SELF + " + ' and cannot become ' + "
+                                + CelText.SELF + " + ', because keys would map to different partitions'")
         Integer partitions,
 
         @JsonPropertyDescription(
-                "The zones to spread over, one StatefulSet for each. Absent: one StatefulSet, no zones.")
+                "Zones across which pods and replicas are spread, with one StatefulSet per zone. If omitted, the cluster has one StatefulSet and no zones. Cannot be added or removed after creation.")
         @Nullable Topology topology,
 
-        @JsonPropertyDescription("Image of the storage pods. Absent: the one that belongs to the operator's version.")
+        @JsonPropertyDescription(
+                "Container image of the storage pods. Defaults to the node image configured in the operator (Helm value nodeImage).")
         @Nullable @Size(min = 1, max = 512) @Pattern("^[^\\s]+$") String image,
 
-        @JsonPropertyDescription("When the kubelet pulls the image.") @Default("IfNotPresent")
+        @JsonPropertyDescription(
+                "Pull policy of the storage node image. If image is omitted, IfNotPresent selects the policy configured in the operator (Helm value nodeImage.pullPolicy).")
+        @Default("IfNotPresent")
         ImagePullPolicy imagePullPolicy,
 
         @JsonPropertyDescription(
-                "Overlay on the pod template that the operator makes (strategic merge; the storage container is named storage-node). It cannot change the operator's own labels, ports, environment or data volume.")
+                "Strategic merge patch for the pod template that the operator generates. The storage container is named storage-node. The patch cannot change the labels, ports, environment variables or data volume that the operator manages.")
         @Nullable @PreserveUnknownFields
         Map<String, Object> podTemplate,
 
         @JsonPropertyDescription(
-                "Requests and limits of the storage container, in place of the defaults, which request 100m of cpu and 512Mi of memory. podTemplate, where it names the same, goes first.")
+                "Resource requests and limits of the storage container. They replace the defaults, which request 100m of CPU and 512Mi of memory. Values in podTemplate take precedence.")
         @Nullable Resources resources,
 
-        @JsonPropertyDescription("The volume of each pod.") @Default("{}")
+        @JsonPropertyDescription("The data volume of each pod.") @Default("{}")
         Storage storage,
 
         @JsonPropertyDescription(
-                "When a write is acknowledged. Fsync: after the log is forced to disk. Periodic: before; a crash of the machine can lose the last fsyncIntervalMillis of that replica.")
+                "When a replica acknowledges a write. Fsync: after the log is synced to disk. Periodic: before the sync, so a machine crash can lose that replica's writes of the last fsyncIntervalMillis.")
         @Default("Fsync")
         Durability durability,
 
-        @JsonPropertyDescription("With durability Periodic: how often the log is forced, in milliseconds.")
+        @JsonPropertyDescription(
+                "Interval between log syncs, in milliseconds. Required if durability is Periodic, and not allowed otherwise.")
         @Nullable @Min(1) @Max(10000) Integer fsyncIntervalMillis,
 
         @JsonPropertyDescription(
-                "How long a Raft follower waits for its leader before it starts an election, in milliseconds. Raise it if slow disks or networks cause needless elections; failover then takes longer. Absent: 500. Changing it restarts the pods one at a time.")
+                "How long a Raft follower waits for its leader before it starts an election, in milliseconds. Defaults to 500. Raise it if slow disks or networks cause unnecessary elections; failover then takes longer. Changing it restarts the pods one at a time.")
         @Nullable @Min(500) @Max(30000) Integer electionTimeoutMillis,
 
-        @JsonPropertyDescription("How failures are noticed.") @Default("{}")
+        @JsonPropertyDescription("Timeouts for failure detection and automatic member replacement.") @Default("{}")
         Healing healing,
 
         @JsonPropertyDescription(
-                "Faults on purpose, for experiments with mode SingleLeader. A Warning condition says that they are on.")
+                "Injects faults for experiments. Requires mode SingleLeader. The operator sets the Warning condition while faults are enabled.")
         @Nullable FaultInjection faultInjection,
 
-        @JsonPropertyDescription("True: the operator observes and reports, but changes nothing. Deletion still works.")
+        @JsonPropertyDescription(
+                "If true, the operator keeps updating the status but makes no other changes. The cluster can still be deleted.")
         @Default("false")
         Boolean paused,
 
         @JsonPropertyDescription(
-                "True: no storage pod runs. Volumes and ring stay, nobody takes the members' place, and false starts them again with their data.")
+                "If true, all storage pods are stopped. The volumes and the ring are kept, and no member is replaced. Set it to false to restart the pods with their data.")
         @Default("false")
         Boolean stopped) {
     private static final int DEFAULT_ELECTION_TIMEOUT_MILLIS = 500;
 
-    @SuppressWarnings("ConstantValue") // components are absent in JSON until an API server has set the defaults
+    @SuppressWarnings("ConstantValue") // Components are null in JSON that no API server has defaulted.
     public KvClusterSpec {
         replicas = replicas == null ? Integer.valueOf(3) : replicas;
         replicationFactor = replicationFactor == null ? Integer.valueOf(3) : replicationFactor;
@@ -221,12 +228,15 @@ public record KvClusterSpec(
         stopped = stopped == null ? Boolean.FALSE : stopped;
     }
 
-    /** One member takes all writes. */
+    /** Returns whether the cluster is in single-leader mode. */
     public boolean ledByOne() {
         return mode == Mode.SINGLE_LEADER;
     }
 
-    /** Answers of a read at level eventual: as asked, else a majority of the replication factor. A follower of a single leader answers alone. */
+    /**
+     * Returns the read quorum of level eventual, by default a majority. It is always 1 in single-leader mode, where a
+     * follower serves reads alone.
+     */
     public int readQuorum() {
         if (ledByOne()) {
             return 1;
@@ -234,12 +244,12 @@ public record KvClusterSpec(
         return quorums == null || quorums.read() == null ? majority() : quorums.read();
     }
 
-    /** Acknowledgements of a write at level eventual: as asked, else a majority of the replication factor. */
+    /** Returns the write quorum of level eventual, by default a majority. */
     public int writeQuorum() {
         return quorums == null || quorums.write() == null ? majority() : quorums.write();
     }
 
-    /** The Raft election timeout in milliseconds: as specified, else the nodes' default. */
+    /** Returns the Raft election timeout in milliseconds, or the nodes' default if it is not set. */
     public int electionTimeoutOrDefault() {
         return electionTimeoutMillis == null ? DEFAULT_ELECTION_TIMEOUT_MILLIS : electionTimeoutMillis;
     }

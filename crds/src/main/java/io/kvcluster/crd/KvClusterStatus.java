@@ -9,45 +9,54 @@ import io.fabric8.kubernetes.model.annotation.StatusReplicas;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The operator's findings and its present work. It holds no heartbeat times, so a settled cluster causes no write. */
+/** The observed state of a cluster. It contains no heartbeat times, so a stable cluster causes no status updates. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KvClusterStatus(
-        @JsonPropertyDescription("metadata.generation of the spec that this status is about.") @Nullable Long observedGeneration,
-
-        @JsonPropertyDescription("The state in a word, for people; programs read conditions.") @Nullable String phase,
-
-        @JsonPropertyDescription("Storage pods that exist.") @Nullable @StatusReplicas
-        Integer replicas,
-
-        @JsonPropertyDescription("Storage pods that are ready.") @Nullable Integer readyReplicas,
-
-        @JsonPropertyDescription("readyReplicas / spec.replicas.") @Nullable String ready,
-
-        @JsonPropertyDescription("Read/write quorum of level eventual.") @Nullable String quorums,
+        @JsonPropertyDescription("The metadata.generation that this status describes.") @Nullable Long observedGeneration,
 
         @JsonPropertyDescription(
-                "With mode SingleLeader: the pod that takes all writes; absent while there is none, and without that mode.")
+                "One-word summary: Pending, Ready, Updating, Degraded, Unavailable, Paused, Stopping, Stopped or Invalid. Automation should use conditions instead.")
+        @Nullable String phase,
+
+        @JsonPropertyDescription("Number of storage pods, excluding those being deleted.") @Nullable @StatusReplicas
+        Integer replicas,
+
+        @JsonPropertyDescription("Number of ready storage pods.") @Nullable Integer readyReplicas,
+
+        @JsonPropertyDescription("Ready and desired pods, such as 2/3.") @Nullable String ready,
+
+        @JsonPropertyDescription("Read and write quorums of consistency level Eventual, such as 2/2.") @Nullable String quorums,
+
+        @JsonPropertyDescription(
+                "The pod that accepts writes in SingleLeader mode. Omitted while there is no leader, and in Leaderless mode.")
         @Nullable String leader,
 
         @JsonPropertyDescription("Label selector of the storage pods.") @Nullable @LabelSelector
         String selector,
 
-        @JsonPropertyDescription("Version of the storage software; several while they are mixed.") @Nullable String version,
-
-        @JsonPropertyDescription("The ring as the ConfigMap holds it.") @Nullable RingStatus ring,
+        @JsonPropertyDescription(
+                "Version of the storage nodes. Lists several versions if the nodes differ, as during an upgrade.")
+        @Nullable String version,
 
         @JsonPropertyDescription(
-                "The change of members, copies or quorums that is under way; absent when there is none.")
+                "Summary of the ring, the table that assigns partitions to members, as stored in its ConfigMap.")
+        @Nullable RingStatus ring,
+
+        @JsonPropertyDescription(
+                "The change of members, replication factor, quorums or mode that is in progress. Omitted if there is none.")
         @Nullable Operation operation,
 
+        @JsonPropertyDescription("The members of the ring, and the pods that have yet to join it.")
         List<MemberStatus> members,
+
+        @JsonPropertyDescription("Standard Kubernetes conditions: Ready, Available, Progressing, Degraded and Warning.")
         List<Condition> conditions,
 
-        @JsonPropertyDescription("What the operator waits for: each with what would end the wait.")
+        @JsonPropertyDescription("Problems that block the operator's progress, each with a remedy.")
         List<Blocker> blockedBy) {
 
-    @SuppressWarnings("ConstantValue") // absent in JSON
+    @SuppressWarnings("ConstantValue") // Lists may be absent from the JSON.
     public KvClusterStatus {
         members = members == null ? List.of() : List.copyOf(members);
         conditions = conditions == null ? List.of() : List.copyOf(conditions);

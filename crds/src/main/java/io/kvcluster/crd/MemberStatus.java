@@ -5,31 +5,32 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import org.jspecify.annotations.Nullable;
 
-/** A member of the ring, or a pod that is to become one. */
+/** A ring member, or a pod that has yet to join. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record MemberStatus(
-        @JsonPropertyDescription("The pod.") String name,
+        @JsonPropertyDescription("Name of the pod.") String name,
 
-        @JsonPropertyDescription("Identity of the data directory. Absent until the node reported it.") @Nullable String storeId,
+        @JsonPropertyDescription("ID of the pod's data directory. Omitted until the node has reported it.") @Nullable String storeId,
 
-        @Nullable String zone,
+        @JsonPropertyDescription("Zone of the pod. Omitted if it has none.") @Nullable String zone,
 
-        @JsonPropertyDescription("Address of the pod now; absent while it has none.") @Nullable String address,
-
-        @JsonPropertyDescription("State in the ring (NORMAL), or what stands in the way of it (PENDING, LOST_STORE).")
-        String state,
-
-        @JsonPropertyDescription("Whether the operator hears of it.")
-        boolean live,
-
-        @JsonPropertyDescription("Since when live has its value, RFC 3339.") @Nullable String since,
-
-        @JsonPropertyDescription("Partitions that it holds by the ring.")
-        int ownedPartitions,
-
-        @JsonPropertyDescription("Epoch of the ring that it uses, as reported last.") @Nullable Long epoch,
+        @JsonPropertyDescription("Current address of the pod. Omitted while it has none.") @Nullable String address,
 
         @JsonPropertyDescription(
-                "Why a live member does not serve fully: NotServing, ClockSkew, MembersDisconnected, DiskFull, ReplicasSuspect or LeaderUnreachable. Absent if it is healthy or not live.")
+                "State in the ring: JOINING, NORMAL, LEAVING or REPLACED. LOST_STORE means that the pod no longer has the member's data directory. A pod that is not a member shows the phase that its node reports, or PENDING before the first report.")
+        String state,
+
+        @JsonPropertyDescription("Whether the operator can reach the node.")
+        boolean live,
+
+        @JsonPropertyDescription("Time when live last changed, in RFC 3339 format.") @Nullable String since,
+
+        @JsonPropertyDescription("Number of partitions that the ring assigns to the member.")
+        int ownedPartitions,
+
+        @JsonPropertyDescription("Ring epoch that the node last reported.") @Nullable Long epoch,
+
+        @JsonPropertyDescription(
+                "Reason why a live member is not fully serving: NotServing, ClockSkew, MembersDisconnected, DiskFull, ReplicasSuspect or LeaderUnreachable. Omitted if the member is healthy or not live.")
         @Nullable String problem) {}

@@ -2,7 +2,7 @@ package io.kvcluster.crd;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** How replicas agree on writes. */
+/** The replication mode. */
 public enum Mode {
     @JsonProperty("Leaderless")
     LEADERLESS,

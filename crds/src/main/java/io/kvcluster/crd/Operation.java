@@ -6,46 +6,47 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The change of the ring that is under way, and its progress. */
+/** The progress of a running ring change. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Operation(
-        @JsonPropertyDescription("ScaleUp, ScaleDown, ChangeCopies, ChangeQuorums, Replace or Rebalance.")
+        @JsonPropertyDescription(
+                "Kind of change: ScaleUp, ScaleDown, ChangeCopies (replication factor), ChangeQuorums, ChangeMode, Replace or Rebalance.")
         String type,
 
-        @JsonPropertyDescription("What the ring is to become.")
+        @JsonPropertyDescription("Description of the desired state.")
         String goal,
 
-        @JsonPropertyDescription("Partitions that the ring moves now.")
+        @JsonPropertyDescription("Number of partitions that are currently moving.")
         int partitionsMoving,
 
-        @JsonPropertyDescription("Copies of partitions that members got completely.")
+        @JsonPropertyDescription("Number of partition replicas that have been copied.")
         int copiesDone,
 
-        @JsonPropertyDescription("Copies of partitions that members get in all, as far as is known.")
+        @JsonPropertyDescription("Total number of partition replicas to copy, as currently known.")
         int copiesTotal,
 
-        @JsonPropertyDescription("About what is left to copy, bytes.")
+        @JsonPropertyDescription("Estimated bytes left to copy.")
         long bytesLeft,
 
-        @JsonPropertyDescription("About what is copied in all, bytes: the most that was left at any moment.")
+        @JsonPropertyDescription("Estimated total bytes to copy: the highest value that bytesLeft has had.")
         long bytesTotal,
 
         @JsonPropertyDescription(
-                "The fewest replicas, of those that there are, that a partition has on the way: a move itself takes none away.")
+                "Lowest number of existing replicas that any partition has during the operation. Moving a partition does not reduce its replica count.")
         int lowestCopies,
 
-        @JsonPropertyDescription("Pods that are to become members.")
+        @JsonPropertyDescription("Pods that are joining the ring.")
         List<String> joining,
 
-        @JsonPropertyDescription("Members that are to leave.")
+        @JsonPropertyDescription("Members that are leaving the ring.")
         List<String> leaving,
 
-        @JsonPropertyDescription("What the next step waits for; absent while one is being done.") @Nullable String blockedBy,
+        @JsonPropertyDescription("Reason why the next step is waiting. Omitted while a step is running.") @Nullable String blockedBy,
 
-        @JsonPropertyDescription("Since when it is under way, RFC 3339.") @Nullable String since) {
+        @JsonPropertyDescription("Time when the operation started, in RFC 3339 format.") @Nullable String since) {
 
-    @SuppressWarnings("ConstantValue") // a status that an earlier version wrote does not name them
+    @SuppressWarnings("ConstantValue") // The lists are absent from a status written by an earlier release.
     public Operation {
         joining = joining == null ? List.of() : List.copyOf(joining);
         leaving = leaving == null ? List.of() : List.copyOf(leaving);

@@ -7,12 +7,14 @@ import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import org.jspecify.annotations.Nullable;
 
-/** Quorums of level eventual; absent ones are a majority of the replication factor. */
+/** Quorums of level eventual. Each defaults to a majority of the replication factor. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Quorums(
-        @JsonPropertyDescription("Replicas that answer a read. At most replicationFactor. Absent: a majority.")
+        @JsonPropertyDescription(
+                "Number of replicas that must respond to a read. Must not exceed replicationFactor. Defaults to a majority.")
         @Nullable @Min(1) @Max(7) Integer read,
 
-        @JsonPropertyDescription("Replicas that acknowledge a write. At most replicationFactor. Absent: a majority.")
+        @JsonPropertyDescription(
+                "Number of replicas that must acknowledge a write. Must not exceed replicationFactor. Defaults to a majority.")
         @Nullable @Min(1) @Max(7) Integer write) {}

@@ -2,7 +2,7 @@ package io.kvcluster.crd;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** The treatment of volume claims when their cluster is deleted. */
+/** How PVCs are handled when their cluster is deleted. */
 public enum ReclaimPolicy {
     @JsonProperty("Retain")
     RETAIN,

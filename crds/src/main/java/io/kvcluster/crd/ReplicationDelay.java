@@ -9,45 +9,46 @@ import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Bounds of a delay, for all followers and for some. */
+/** Bounds of the injected replication delay, with overrides for individual followers. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ReplicationDelay(
-        @JsonPropertyDescription("At least so long: 0ms to 10s. Absent: 0ms.")
+        @JsonPropertyDescription("Minimum delay, from 0ms to 10s. Defaults to 0ms.")
         @Nullable @Pattern("^[0-9]{1,5}(ms|s)$") @ValidationRule(
                 value = "duration(self) <= duration('10s')",
                 reason = "FieldValueInvalid",
                 message = "a replication delay may be at most 10s")
         String min,
 
-        @JsonPropertyDescription("At most so long: 0ms to 10s. Absent: as min.")
+        @JsonPropertyDescription("Maximum delay, from 0ms to 10s. Defaults to min.")
         @Nullable @Pattern("^[0-9]{1,5}(ms|s)$") @ValidationRule(
                 value = "duration(self) <= duration('10s')",
                 reason = "FieldValueInvalid",
                 message = "a replication delay may be at most 10s")
         String max,
 
-        @JsonPropertyDescription("Followers with bounds of their own.") @Size(max = 7) List<MemberDelay> members) {
+        @JsonPropertyDescription("Overrides for individual followers.") @Size(max = 7) List<MemberDelay> members) {
 
-    @SuppressWarnings("ConstantValue") // absent in JSON
+    @SuppressWarnings("ConstantValue") // The list may be absent from the JSON.
     public ReplicationDelay {
         members = members == null ? List.of() : List.copyOf(members);
     }
 
-    /** Of one follower. */
+    /** The delay bounds of one follower. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record MemberDelay(
-            @JsonPropertyDescription("The pod.") @Size(min = 1, max = 63) String name,
+            @JsonPropertyDescription("Name of the follower's pod.") @Size(min = 1, max = 63) String name,
 
-            @JsonPropertyDescription("As above.")
+            @JsonPropertyDescription("Minimum delay for this follower, from 0ms to 10s. Defaults to 0ms.")
             @Nullable @Pattern("^[0-9]{1,5}(ms|s)$") @ValidationRule(
                     value = "duration(self) <= duration('10s')",
                     reason = "FieldValueInvalid",
                     message = "a replication delay may be at most 10s")
             String min,
 
-            @JsonPropertyDescription("As above.")
+            @JsonPropertyDescription(
+                    "Maximum delay for this follower, from 0ms to 10s. Defaults to this follower's min.")
             @Nullable @Pattern("^[0-9]{1,5}(ms|s)$") @ValidationRule(
                     value = "duration(self) <= duration('10s')",
                     reason = "FieldValueInvalid",

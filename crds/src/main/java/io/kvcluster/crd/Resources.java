@@ -10,13 +10,13 @@ import java.util.Map;
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Resources(
-        @JsonPropertyDescription("What the machine keeps free for the pod, such as cpu: 500m, memory: 1Gi.")
+        @JsonPropertyDescription("Resources reserved for the container, such as cpu: 500m and memory: 1Gi.")
         Map<String, Quantity> requests,
 
         @JsonPropertyDescription(
-                "What the container may use at most. The process sizes its memory by limits.memory; less than 512Mi is too small for it.")
+                "Maximum resources that the container may use. The node sizes its memory from limits.memory and needs at least 512Mi.")
         Map<String, Quantity> limits) {
-    @SuppressWarnings("ConstantValue") // see KvClusterSpec
+    @SuppressWarnings("ConstantValue") // The maps may be absent from the JSON.
     public Resources {
         requests = requests == null ? Map.of() : Map.copyOf(requests);
         limits = limits == null ? Map.of() : Map.copyOf(limits);

@@ -12,11 +12,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Good and bad KvClusters with the verdict that every API server has to give: a real one, the embedded one, and the operator's own
- * validation. Read from {@code spec-table.yaml} beside the CRD.
+ * Test cases for KvCluster validation, loaded from {@code spec-table.yaml}. A real API server, the embedded API server
+ * and the operator's own validation must all give the listed verdicts.
  */
 public record SpecTable(List<Case> cases) {
-    /** An API server's answer to a KvCluster. */
+    /** The expected result of validation. */
     public enum Verdict {
         @JsonProperty("accepted")
         ACCEPTED,
@@ -25,14 +25,14 @@ public record SpecTable(List<Case> cases) {
     }
 
     /**
-     * One row.
+     * One test case.
      *
-     * @param title of the attempt
-     * @param name of the resource; "demo" when absent in the file
-     * @param before the spec that exists already; null when {@code spec} is to be created, not updated
-     * @param spec null when the resource has none
-     * @param message fragments that the refusal has to contain
-     * @param defaulted paths below spec, separated by dots, and the value that the API server has to have filled in
+     * @param title description of the case
+     * @param name name of the resource; defaults to "demo"
+     * @param before the existing spec for an update, or null for a creation
+     * @param spec the spec to submit, or null for a resource without one
+     * @param message fragments that the error message must contain
+     * @param defaulted expected default values, by dot-separated path below {@code spec}
      */
     public record Case(
             String title,
@@ -42,14 +42,14 @@ public record SpecTable(List<Case> cases) {
             Verdict verdict,
             List<String> message,
             Map<String, Object> defaulted) {
-        @SuppressWarnings("ConstantValue") // absent in YAML
+        @SuppressWarnings("ConstantValue") // Components may be absent from the YAML.
         public Case {
             name = name == null ? "demo" : name;
             message = message == null ? List.of() : List.copyOf(message);
             defaulted = defaulted == null ? Map.of() : Map.copyOf(defaulted);
         }
 
-        /** The field that a refusal names first, without an index. */
+        /** Returns the field named in the first message fragment, without list indexes. */
         public String field() {
             return message.getFirst().replaceAll("\\[[0-9]+]", "").split("[ \\[]", 2)[0];
         }

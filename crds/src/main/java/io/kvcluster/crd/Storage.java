@@ -9,7 +9,7 @@ import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import org.jspecify.annotations.Nullable;
 
-/** The volume of each pod, and its treatment when the cluster is deleted. */
+/** The data volume of each pod and its reclaim policy. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
         value = "has(self.storageClassName) == has(oldSelf.storageClassName)"
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
         message = "spec.storage.storageClassName is immutable: existing volumes keep their class")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Storage(
-        @JsonPropertyDescription("Size of each volume, a quantity such as 10Gi, or a number of bytes. May only grow.")
+        @JsonPropertyDescription(
+                "Size of each volume, as a quantity such as 10Gi or a number of bytes. At least 64Mi. Can be increased but not decreased.")
         @Default("10Gi")
         @Size(min = 1, max = 24) @Pattern("^[0-9]{1,15}(\\.[0-9]{1,3})?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$") @ValidationRule(
                 value = "quantity(string(self)).compareTo(quantity('64Mi')) >= 0",
@@ -34,14 +35,15 @@ public record Storage(
                         "'spec.storage.size may only grow: it was ' + string(oldSelf) + ' and cannot become ' + string(self)")
         String size,
 
-        @JsonPropertyDescription("Storage class. Absent: the default of the Kubernetes cluster. Immutable.")
+        @JsonPropertyDescription(
+                "StorageClass of the volumes. Defaults to the default class of the Kubernetes cluster. Immutable.")
         @Nullable @Size(min = 1, max = 253) @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$") String storageClassName,
 
         @JsonPropertyDescription(
-                "What becomes of the volume claims when the KvCluster is deleted. Retain: kept, and found again by a KvCluster of the same name. Delete: deleted. Quarantine: kept and labelled, and not used again until a human removes the label.")
+                "How the PVCs are handled when the KvCluster is deleted. Retain keeps them for reuse by a KvCluster of the same name. Delete deletes them. Quarantine keeps them with a label that prevents reuse until an administrator removes it.")
         @Default("Retain")
         ReclaimPolicy reclaim) {
-    @SuppressWarnings("ConstantValue") // see KvClusterSpec
+    @SuppressWarnings("ConstantValue") // Components are null in JSON that no API server has defaulted.
     public Storage(@Nullable String size, @Nullable String storageClassName, @Nullable ReclaimPolicy reclaim) {
         this.size = size == null ? "10Gi" : size;
         this.storageClassName = storageClassName;

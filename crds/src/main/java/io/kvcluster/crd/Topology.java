@@ -9,10 +9,10 @@ import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 
-/** Failure domains: the copies of a key lie in different zones where there are enough of them. */
+/** Failure domains. The replicas of a key are placed in different zones if there are enough zones. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Topology(
-        @JsonPropertyDescription("Node label that holds the zone. Immutable.")
+        @JsonPropertyDescription("Label of Kubernetes nodes that identifies their zone. Immutable.")
         @Default(Topology.ZONE_LABEL)
         @Size(min = 1, max = 253) @Pattern("^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$") @ValidationRule(
                 value = "self == oldSelf",
@@ -21,16 +21,16 @@ public record Topology(
         String key,
 
         @JsonPropertyDescription(
-                "Values of the label. Pods are dealt to them in turn. Zones can be added. One without members can be taken away again; one with members is held until it is named again.")
+                "Zone names, as values of the label in key. Pods are distributed round-robin across them. Zones can be added, and a zone without members can be removed. Removing a zone that has members is blocked until the zone is listed again.")
         @Required
         @Size(min = 1, max = 16) @ValidationRule(
                 value = "self.all(z, self.exists_one(y, y == z))",
                 reason = "FieldValueInvalid",
-                message = "spec.topology.zones names a zone twice; each zone may be named once")
+                message = "spec.topology.zones must not contain duplicates")
         List<@Size(min = 1, max = 63) @Pattern("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$") String> zones) {
     public static final String ZONE_LABEL = "topology.kubernetes.io/zone";
 
-    @SuppressWarnings("ConstantValue") // see KvClusterSpec
+    @SuppressWarnings("ConstantValue") // Components are null in JSON that no API server has defaulted.
     public Topology {
         key = key == null ? ZONE_LABEL : key;
         zones = zones == null ? List.of() : List.copyOf(zones);

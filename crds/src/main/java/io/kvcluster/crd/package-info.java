@@ -1,8 +1,10 @@
 /**
- * The {@code KvCluster} resource as Java records: what a user writes ({@link io.kvcluster.crd.KvClusterSpec}) and what the operator answers
- * ({@link io.kvcluster.crd.KvClusterStatus}). The annotations are the schema: the CRD in {@code io/kvcluster/crd} of the resources is
- * generated from them and the build fails when it differs. {@code spec-table} beside it lists good and bad specs with the verdict that
- * every API server has to give.
+ * The {@code KvCluster} custom resource as immutable Java records: the desired state ({@link
+ * io.kvcluster.crd.KvClusterSpec}) and the observed state ({@link io.kvcluster.crd.KvClusterStatus}).
+ *
+ * <p>The annotations define the schema. {@code make crds} generates the CRD from them, and a test fails if the
+ * committed CRD differs. {@link io.kvcluster.crd.SpecTable} lists valid and invalid specs that every validator must
+ * treat alike.
  */
 @NullMarked
 package io.kvcluster.crd;

@@ -1,4 +1,4 @@
-# Good and bad KvClusters: each API server, and the operator's own validation, gives these verdicts.
+# Valid and invalid KvClusters. Every API server and the operator's own validation must give these verdicts.
 # Fields: see io.kvcluster.crd.SpecTable. With `before`, that spec exists and is updated to `spec`.
 cases:
 - title: "an empty spec gets every default"
@@ -200,11 +200,11 @@ cases:
 - title: "a resolver that is not named"
   spec: {conflictResolution: Custom}
   verdict: refused
-  message: ["spec.resolver must be given when spec.conflictResolution is Custom, and only then"]
+  message: ["spec.resolver must be set when spec.conflictResolution is Custom, and omitted otherwise"]
 - title: "a resolver that nobody would ask"
   spec: {conflictResolution: Siblings, resolver: lines-union}
   verdict: refused
-  message: ["spec.resolver must be given when spec.conflictResolution is Custom, and only then"]
+  message: ["spec.resolver must be set when spec.conflictResolution is Custom, and omitted otherwise"]
 - title: "a resolver without a usable name"
   spec: {conflictResolution: Custom, resolver: Lines_Union}
   verdict: refused
@@ -241,7 +241,7 @@ cases:
 - title: "a zone named twice"
   spec: {topology: {zones: [a, b, a]}}
   verdict: refused
-  message: ["spec.topology.zones names a zone twice"]
+  message: ["spec.topology.zones must not contain duplicates"]
 - title: "more zones than pods"
   spec: {topology: {zones: [a, b, c, d]}}
   verdict: refused
@@ -352,11 +352,11 @@ cases:
 - title: "Periodic without an interval"
   spec: {durability: Periodic}
   verdict: refused
-  message: ["spec.fsyncIntervalMillis must be given when spec.durability is Periodic"]
+  message: ["spec.fsyncIntervalMillis must be set when spec.durability is Periodic"]
 - title: "an interval without Periodic"
   spec: {fsyncIntervalMillis: 10}
   verdict: refused
-  message: ["spec.fsyncIntervalMillis must be given when spec.durability is Periodic, and only then"]
+  message: ["spec.fsyncIntervalMillis must be set when spec.durability is Periodic, and omitted otherwise"]
 - title: "an interval of nothing"
   spec: {durability: Periodic, fsyncIntervalMillis: 0}
   verdict: refused

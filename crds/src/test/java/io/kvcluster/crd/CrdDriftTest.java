@@ -29,7 +29,9 @@ class CrdDriftTest {
             Files.writeString(committed, generated);
         }
         assertThat(Files.readString(committed))
-                .as("%s differs from what the records describe: run make crds and commit the result", committed)
+                .as(
+                        "%s differs from the CRD generated from the records; run make crds and commit the result",
+                        committed)
                 .isEqualTo(generated);
     }
 

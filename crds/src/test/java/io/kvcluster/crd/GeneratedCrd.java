@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,6 +26,15 @@ final class GeneratedCrd {
             .toList();
 
     private static final String REVISION = "kvcluster.io/revision: ";
+
+    /** The Condition class belongs to the Kubernetes client and carries no descriptions. */
+    private static final Map<String, String> CONDITION_FIELDS = Map.of(
+            "type", "Type of the condition.",
+            "status", "True, False or Unknown.",
+            "reason", "Machine-readable cause of the status, in CamelCase.",
+            "message", "Human-readable details.",
+            "lastTransitionTime", "Time when the status last changed, in RFC 3339 format.",
+            "observedGeneration", "The metadata.generation that this condition describes.");
 
     private GeneratedCrd() {}
 
@@ -72,8 +82,14 @@ final class GeneratedCrd {
         conditions.setXKubernetesListType("map");
         conditions.setXKubernetesListMapKeys(List.of("type"));
         conditions.getItems().getSchema().setRequired(List.of("type"));
+        CONDITION_FIELDS.forEach((field, description) ->
+                conditions.getItems().getSchema().getProperties().get(field).setDescription(description));
         root.setDescription(
-                "A replicated key-value store: storage pods, the ring that spreads keys over them, and their volumes.");
+                "A replicated key-value store: its storage pods, their volumes, and the ring that assigns keys to them.");
+        root.getProperties().get("spec").setDescription("The desired state of the cluster.");
+        root.getProperties()
+                .get("status")
+                .setDescription("The observed state of the cluster, written by the operator.");
         root.setRequired(List.of("spec"));
         // A free-form object: the generator's additionalProperties would refuse strings.
         root.getProperties().get("spec").getProperties().get("podTemplate").setAdditionalProperties(null);
