@@ -1,9 +1,9 @@
 apiVersion: v2
 name: kvcluster
-description: The kvcluster operator. Apply a KvCluster to get a replicated key-value store.
+description: Kubernetes operator for kvcluster, a replicated key-value store.
 type: application
 version: 0.1.0
 appVersion: 0.1.0
-# Pods sleep before they stop (preStop.sleep), which older versions refuse.
+# The storage pods use a preStop sleep action, which older Kubernetes versions reject.
 kubeVersion: ">=1.30.0-0"
 keywords: [database, key-value, operator]

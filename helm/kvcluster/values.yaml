@@ -1,86 +1,140 @@
-# Image of the operator. There is no public one: build with "make images", then load it into the nodes, or push it and name your registry here.
+# "make docs" generates docs/reference/helm-values.md from this file.
+# Every value needs a comment directly above it that starts with "# --".
+
 image:
+  # -- Repository of the operator image. There is no public image: build it with `make images`, then load it into the
+  # Kubernetes nodes or push it to your registry.
   repository: kvcluster/operator
-  tag: "" # the chart's appVersion; "make images" makes dev
-  pullPolicy: "" # IfNotPresent if the repository names a registry, otherwise usually Never; see docs/helm.md
-# Secrets to pull images with: [{name: …}]. Storage pods use them too, where their namespace has Secrets of these names.
+  # -- Tag of the operator image. Empty means the chart's `appVersion`. `make images` builds the tag `dev`.
+  tag: ""
+  # -- Pull policy of the operator image. Empty means `IfNotPresent` if the repository includes a registry. Without a
+  # registry, a new release uses `Never`, so that it does not pull from a third party's Docker Hub account. See
+  # docs/guides/install.md for upgrades and `helm template`.
+  pullPolicy: ""
+
+# -- Image pull Secrets, as a list of `{name: ...}`. Storage pods use them too if their namespace has Secrets with these
+# names.
 imagePullSecrets: []
 
-# Image of the storage pods, unless a KvCluster names its own.
 nodeImage:
+  # -- Repository of the storage node image, for KvClusters that do not set `spec.image`.
   repository: kvcluster/storage-node
+  # -- Tag of the storage node image. Empty means the chart's `appVersion`.
   tag: ""
-  pullPolicy: "" # as above, of clusters that name no image
+  # -- Pull policy of the storage node image, for KvClusters that omit `spec.image` and keep the default
+  # `spec.imagePullPolicy`. Empty follows the same rule as `image.pullPolicy`.
+  pullPolicy: ""
 
-# Two replicas: one leads, one waits.
+# -- Number of operator pods, from 1 to 5. With leader election, one is active and the others are on standby.
 replicas: 1
+# -- Elect the active operator pod with a Lease. Keep this enabled if you run more than one operator pod.
 leaderElection: true
 
-# Namespaces to watch. Empty: all, with a ClusterRole. Otherwise a Role in each of them. Several releases must not watch the same.
+# -- Namespaces to watch. Empty means all namespaces, with a ClusterRole. Otherwise the chart creates a Role in each
+# listed namespace. Two releases must not watch the same namespace.
 watchNamespaces: []
 
-# Helm creates the CRD. With upgrade: true, the operator owns it from then on and updates it at startup. See docs/helm.md.
 crd:
+  # -- Allow the operator to update the CRD at startup. Helm only creates the CRD. If false, apply the CRD yourself
+  # before each upgrade. See docs/guides/install.md.
   upgrade: true
 
-# What a KvCluster's podTemplate may ask for: host access, root, capabilities, another ServiceAccount. Pods that had it before keep it.
 podTemplates:
+  # -- Allow a KvCluster's `podTemplate` to request host access, the root user, added capabilities or another
+  # ServiceAccount. Clusters whose pods already have these privileges keep them.
   privileged: false
 
 serviceAccount:
+  # -- Create the operator's ServiceAccount.
   create: true
+  # -- Name of the ServiceAccount. Empty means `RELEASE-operator`. Required if `serviceAccount.create` is false.
   name: ""
+  # -- Annotations of the created ServiceAccount.
   annotations: {}
+
 rbac:
+  # -- Create the operator's roles and role bindings.
   create: true
-  # With watchNamespaces: a small ClusterRole beside the Roles. It reads and patches KvClusters, so that a watched namespace can be deleted (its
-  # Role goes before the clusters in it do), and updates the CRD. Empty: true, but false after an upgrade of a release that had none.
+  # -- With `watchNamespaces`, also create a small ClusterRole that can update the CRD and read and patch KvClusters.
+  # Without it, a watched namespace that contains a KvCluster cannot be deleted, because its Role is deleted first.
+  # Unset means true for a new release; an upgrade keeps the previous setting, which is false for a release that
+  # predates this value.
   clusterWide:
 
-# Enough for some 60 clusters of three pods (docs/results/operator-cost.md).
+# -- Resource requests and limits of the operator container. The defaults are enough for about 60 clusters of three pods
+# (see docs/results/operator-cost.md).
 resources:
   requests: {cpu: 50m, memory: 256Mi}
   limits: {memory: 384Mi}
-nodeSelector: {} # in addition to kubernetes.io/os: linux
+# -- Node selector of the operator pods, in addition to `kubernetes.io/os: linux`.
+nodeSelector: {}
+# -- Tolerations of the operator pods.
 tolerations: []
+# -- Affinity rules of the operator pods.
 affinity: {}
+# -- PriorityClass of the operator pods.
 priorityClassName: ""
+# -- Annotations of the operator pods.
 podAnnotations: {}
+# -- Additional labels of the operator pods.
 podLabels: {}
+# -- Additional environment variables of the operator container, as a list of Kubernetes `EnvVar` objects.
+extraEnv: []
 
-# Clusters over HTTP: a page at /console, /nodes, /mapping, /ring. They show names, addresses and zones of pods of all watched namespaces, no keys or
-# values, to kubectl port-forward. Off: health and metrics alone.
 console:
+  # -- Serve the web console at `/console`, and the `/nodes`, `/mapping` and `/ring` endpoints, on port 8080 of the
+  # operator. They show the names, addresses and zones of pods in all watched namespaces, but no keys or values. If
+  # false, the operator serves only health checks and metrics.
   enabled: true
-  # To whoever reaches port 8080 of the operator. Empty: false, but true after an upgrade of a release that had no such setting.
+  # -- Serve the console to any client that can reach port 8080, instead of only through `kubectl port-forward`. Unset
+  # means false for a new release; an upgrade keeps the previous setting, which is true for a release that predates this
+  # value.
   anywhere:
 
-# Who may reach port 8080 of the operator, as a NetworkPolicy. Probes of the kubelet are not held back by it. Needs a network that enforces policies.
 networkPolicy:
+  # -- Create a NetworkPolicy that restricts access to port 8080 of the operator. Kubelet probes are not affected.
+  # Requires a network plugin that enforces policies.
   enabled: false
-  from: [] # peers as in a NetworkPolicy, Prometheus among them; empty: none
+  # -- Allowed sources, as a list of `NetworkPolicyPeer` objects. Include Prometheus if it scrapes the operator. Empty
+  # denies all sources.
+  from: []
 
 metrics:
+  # -- Create a Service for port 8080 of the operator.
   service: true
-  # These need the Prometheus operator's CRDs.
-  serviceMonitor: false # the operator
-  podMonitor: false # the storage pods, with the labels that the dashboards select by
-  alerts: false # a PrometheusRule of alerts/kvcluster.yaml
-  # Additional labels of these three objects. By default, kube-prometheus-stack selects them by {release: <its release name>}.
+  # -- Create a ServiceMonitor that scrapes the operator. Requires `metrics.service` and the Prometheus Operator CRDs.
+  serviceMonitor: false
+  # -- Create a PodMonitor that scrapes the storage pods and adds the labels that the dashboards and alerts use. Requires
+  # the Prometheus Operator CRDs.
+  podMonitor: false
+  # -- Create a PrometheusRule from the chart's `alerts/kvcluster.yaml`. Requires the Prometheus Operator CRDs.
+  alerts: false
+  # -- Additional labels of the ServiceMonitor, PodMonitor and PrometheusRule. By default, kube-prometheus-stack selects
+  # only objects with the label `release` set to its own release name.
   labels: {}
 
-# Grafana dashboards kvstore-consistency, kvstore-performance and kvstore-cap as ConfigMaps, for Grafana's sidecar to find.
+# -- URL at which you publish the manual (the `docs` directory), such as `https://git.example.com/kvcluster/blob/main/docs`.
+# It is the base of each alert's `runbook_url`. If empty, the links are paths relative to the repository root.
+docsUrl: ""
+
 dashboards:
+  # -- Create ConfigMaps with the dashboards `kvstore-consistency`, `kvstore-performance` and `kvstore-cap` for Grafana's
+  # sidecar to load.
   enabled: false
-  namespace: "" # the release's
+  # -- Namespace of the dashboard ConfigMaps. Empty means the release's namespace.
+  namespace: ""
+  # -- Labels by which Grafana's sidecar selects the ConfigMaps.
   labels: {grafana_dashboard: "1"}
 
-# The operator's traces go there when set; the agent costs memory and start-up time and is off otherwise.
+# -- OTLP endpoint for the operator's traces. Empty means the chart's collector if `tracing.enabled` is true. Without an
+# endpoint, the tracing agent is not loaded, which saves memory and startup time.
 otlpEndpoint: ""
 
-# A collector and a Jaeger that keeps traces in memory: to try traces, not to keep them. See docs/tracing.md.
 tracing:
+  # -- Install an OpenTelemetry collector and a Jaeger instance that keeps traces in memory, for evaluation only. See
+  # docs/guides/monitoring.md.
   enabled: false
+  # -- Image of the OpenTelemetry collector.
   collectorImage: otel/opentelemetry-collector:0.130.0
+  # -- Image of Jaeger.
   jaegerImage: jaegertracing/jaeger:2.10.0
-extraEnv: []

@@ -1,4 +1,5 @@
-# Prometheus rules. The chart wraps them into a PrometheusRule (metrics.alerts); a plain Prometheus loads this file as it is.
+# Prometheus alerting rules. A standalone Prometheus can load this file directly. With metrics.alerts=true, the chart wraps it
+# in a PrometheusRule and prefixes the runbook links with docsUrl.
 groups:
   - name: kvcluster
     rules:
@@ -7,169 +8,193 @@ groups:
         for: 0m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} met a {{ $labels.kind }}"
-          description: "What must never happen happened. Keep the logs and the volumes of all nodes of the cluster before anything is restarted."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} detected a consistency violation ({{ $labels.kind }})"
+          description: "An internal consistency check failed. Preserve the logs and volumes of all nodes of the cluster before you restart anything."
+          runbook_url: "docs/guides/troubleshooting.md#kvconsistencyviolation"
       - alert: KvNodeNotReady
         expr: kvstore_ready == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} serves no clients"
-          description: "Its /health/ready tells phase and message; the KvCluster's blockedBy tells what the operator waits for."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is not serving clients"
+          description: "The node has been unready for 5 minutes. Check the phase and message at its /health/ready endpoint, and status.blockedBy of the KvCluster."
+          runbook_url: "docs/guides/troubleshooting.md#kvnodenotready"
       - alert: KvPeersDown
         expr: kvstore_peers_up < kvstore_peers
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} does not hear all its peers"
-          description: "Several nodes with this alert and all pods running: a network partition. One node missing everywhere: that node."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} cannot reach all of its peers"
+          description: "If all pods are running and several nodes report this, suspect a network partition. If all nodes miss the same peer, check that peer."
+          runbook_url: "docs/guides/troubleshooting.md#kvpeersdown"
       - alert: KvUnderReplicated
         expr: max by (namespace, cluster) (kvstore_under_replicated_partitions) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.cluster }} in {{ $labels.namespace }} has partitions with too few live replicas"
-          description: "One more node lost may take reads and writes at quorum away."
+          summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has under-replicated partitions"
+          description: "Some partitions have had fewer live replicas than the replication factor for 15 minutes. Another node failure may make quorum reads and writes unavailable."
+          runbook_url: "docs/guides/troubleshooting.md#kvunderreplicated"
       - alert: KvQuorumFailures
         expr: sum by (namespace, cluster) (rate(kvstore_quorum_failures_total[5m])) > 0.1
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Operations on {{ $labels.cluster }} in {{ $labels.namespace }} fail for lack of replicas"
-          description: "Too few replicas answer for the level that clients ask."
+          summary: "Operations on cluster {{ $labels.namespace }}/{{ $labels.cluster }} are failing to reach a quorum"
+          description: "Too few replicas respond for the requested consistency level. Check for nodes that are down or unreachable."
+          runbook_url: "docs/guides/troubleshooting.md#kvquorumfailures"
       - alert: KvUnknownOutcomes
         expr: sum by (namespace, cluster) (rate(kvstore_operations_total{outcome="unknown"}[5m])) / sum by (namespace, cluster) (rate(kvstore_operations_total[5m])) > 0.01
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "More than 1 % of the operations on {{ $labels.cluster }} in {{ $labels.namespace }} end unknown"
-          description: "Nodes or disks are slower than the clients' deadlines."
+          summary: "More than 1% of operations on cluster {{ $labels.namespace }}/{{ $labels.cluster }} have an unknown outcome"
+          description: "Nodes or disks are too slow for the clients' deadlines. The affected writes may or may not have been applied."
+          runbook_url: "docs/guides/troubleshooting.md#kvunknownoutcomes"
       - alert: KvOverloaded
         expr: sum by (namespace, cluster, pod) (rate(kvstore_overload_rejections_total[5m])) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} refuses work"
-          description: "A queue or bound is full: more load than the node takes."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is rejecting requests because it is overloaded"
+          description: "A queue or concurrency limit is full. Reduce the load or add capacity."
+          runbook_url: "docs/guides/troubleshooting.md#kvoverloaded"
       - alert: KvRingEpochsDiffer
         expr: max by (namespace, cluster) (kvstore_ring_epoch) - min by (namespace, cluster) (kvstore_ring_epoch) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Nodes of {{ $labels.cluster }} in {{ $labels.namespace }} use different rings"
-          description: "A node does not hear of the newest ring."
+          summary: "Nodes of cluster {{ $labels.namespace }}/{{ $labels.cluster }} use different ring epochs"
+          description: "At least one node has not adopted the latest ring for 5 minutes. Check its logs and its connections to the operator and its peers."
+          runbook_url: "docs/guides/troubleshooting.md#kvringepochsdiffer"
       - alert: KvDiskAlmostFull
         expr: kvstore_disk_free_bytes / kvstore_disk_total_bytes < 0.15
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The volume of {{ $labels.pod }} in {{ $labels.namespace }} is almost full"
-          description: "Let the volume grow (spec.storage.size) before writes are refused."
+          summary: "The volume of node {{ $labels.namespace }}/{{ $labels.pod }} has less than 15% free space"
+          description: "Increase spec.storage.size before the node starts rejecting writes."
+          runbook_url: "docs/guides/troubleshooting.md#kvdiskalmostfull"
       - alert: KvDiskFull
         expr: kvstore_disk_full > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} refuses writes: its disk is full"
-          description: "Reads go on, and writes come back by themselves when there is space."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is rejecting writes because its volume is full"
+          description: "Reads and deletes still work, and writes resume automatically when space is available. Increase spec.storage.size or delete data."
+          runbook_url: "docs/guides/troubleshooting.md#kvdiskfull"
       - alert: KvSlowFsync
         expr: histogram_quantile(0.99, sum by (le, namespace, cluster, pod) (rate(kvstore_log_fsync_seconds_bucket[5m]))) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.pod }} in {{ $labels.namespace }} is slow"
-          description: "99 of 100 fsyncs should take less than half a second; every write waits for one."
+          summary: "The disk of node {{ $labels.namespace }}/{{ $labels.pod }} is slow"
+          description: "The 99th percentile of fsync latency has exceeded 0.5 seconds for 10 minutes. With durability Fsync, every write waits for an fsync."
+          runbook_url: "docs/guides/troubleshooting.md#kvslowfsync"
       - alert: KvClockOffset
         expr: abs(kvstore_clock_offset_seconds) > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Clocks of {{ $labels.pod }} in {{ $labels.namespace }} and a peer differ by more than half a second"
-          description: "At 2 s the node stops coordinating. Check the time service of the hosts."
+          summary: "The clock of node {{ $labels.namespace }}/{{ $labels.pod }} differs from that of a peer by more than 0.5 seconds"
+          description: "A node stops coordinating requests when its clock differs from the majority by more than 2 seconds. Check time synchronization on the Kubernetes nodes."
+          runbook_url: "docs/guides/troubleshooting.md#kvclockoffset"
       - alert: KvClockOutOfStep
         expr: kvstore_clock_out_of_step > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} coordinates nothing: its clock is out of step"
-          description: "It differs by more than 2 s from a majority. Check the time service of its host."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} has stopped coordinating requests because of clock skew"
+          description: "Its clock differs from a majority of the members by more than 2 seconds. Check time synchronization on its Kubernetes node."
+          runbook_url: "docs/guides/troubleshooting.md#kvclockoutofstep"
       - alert: KvCorruptRecords
         expr: increase(kvstore_corrupt_records_total[1h]) > 0
         for: 0m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} found damaged records"
-          description: "They are repaired from other replicas; a disk that does this again should be replaced."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} found corrupt records"
+          description: "The node repairs the records from other replicas. Replace the disk if this happens again."
+          runbook_url: "docs/guides/troubleshooting.md#kvcorruptrecords"
       - alert: KvPossibleLoss
         expr: increase(kvstore_possible_losses_total[10m]) > 0
         for: 0m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} may have lost acknowledged writes"
-          description: "A partition lost records, and too few replicas could vouch for them. Keep the volumes of all nodes; compare with a backup."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} may have lost acknowledged writes"
+          description: "A partition lost records, and too few other replicas were available to confirm that all of them were restored. Preserve the volumes of all nodes and compare the data with a backup."
+          runbook_url: "docs/guides/troubleshooting.md#kvpossibleloss"
       - alert: KvSuspectPartitions
         expr: kvstore_suspect_partitions > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} has partitions that wait to be healed"
-          description: "They lost records and do not answer until other replicas have vouched for what they hold. Bring all replicas back."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} has suspect partitions that are waiting for repair"
+          description: "These partitions may have lost records. The node serves no reads for them until anti-entropy repair with other replicas completes. Bring all replicas back online."
+          runbook_url: "docs/guides/troubleshooting.md#kvsuspectpartitions"
       - alert: KvHintsOld
         expr: kvstore_hint_oldest_seconds > 7200
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} keeps writes for a store that has been away for two hours"
-          description: "After three hours an exchange has to bring them. Bring the missing node back."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} has hints that are more than 2 hours old"
+          description: "A replica has been missing writes for over 2 hours. After 3 hours the hints are discarded and anti-entropy repair must deliver the writes. Bring the missing node back online."
+          runbook_url: "docs/guides/troubleshooting.md#kvhintsold"
       - alert: KvReplicasMayDiffer
         expr: sum by (namespace, cluster) (kvstore_dirty_pairs) > 0 and sum by (namespace, cluster) (rate(kvstore_exchanges_total{result=~"equal|repaired"}[30m])) == 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "Replicas of {{ $labels.cluster }} in {{ $labels.namespace }} may differ, and no exchange ends"
-          description: "Exchanges are due and none succeeds: see the Repair row of kvstore-consistency and the nodes' logs."
+          summary: "Anti-entropy repair is not completing in cluster {{ $labels.namespace }}/{{ $labels.cluster }}"
+          description: "Replicas may differ, and no repair session has succeeded for at least 30 minutes. Check the repair panels of the kvstore-consistency dashboard and the nodes' logs."
+          runbook_url: "docs/guides/troubleshooting.md#kvreplicasmaydiffer"
       - alert: KvGroupsWithoutLeader
         expr: kvstore_groups_without_leader > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} has Raft groups without a leader"
-          description: "Strong, conditional and single-leader requests for these partitions fail on this node. The KvCluster's Available condition shows whether the whole cluster is affected. See docs/concepts/failure-modes.md."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} has Raft groups without a leader"
+          description: "Strong, conditional and single-leader requests for these partitions fail on this node. The KvCluster's Available condition shows whether the whole cluster is affected."
+          runbook_url: "docs/guides/troubleshooting.md#kvgroupswithoutleader"
       - alert: KvGroupsStalled
         expr: kvstore_groups_stalled > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} leads Raft groups that cannot commit"
-          description: "Too few followers are reachable or store new entries. Check their disks and the network. See docs/concepts/failure-modes.md."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} leads Raft groups that cannot commit"
+          description: "Too few followers are reachable or able to store new entries. Check their disks and the network."
+          runbook_url: "docs/guides/troubleshooting.md#kvgroupsstalled"
       - alert: KvGroupsIncomplete
         expr: kvstore_groups_incomplete > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} has Raft replicas that lost data and have not been restored"
-          description: "Another failure can leave these groups without a leader. Keep all members running, and check whether the Available condition reports RecoveryRequired. See docs/concepts/failure-modes.md."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} has Raft replicas that lost data and have not been restored"
+          description: "Another failure can leave these groups without a leader. Keep all members running, and check whether the Available condition reports RecoveryRequired."
+          runbook_url: "docs/guides/troubleshooting.md#kvgroupsincomplete"
       - alert: KvRaftMemoryHigh
         expr: kvstore_raft_memory_bytes / kvstore_raft_memory_limit_bytes > 0.9
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} uses more than 90% of its Raft memory budget"
-          description: "Writes through Raft are refused when the budget is exhausted. Look for slow or missing followers, or give the pods more memory. See docs/concepts/failure-modes.md."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} uses more than 90% of its Raft memory budget"
+          description: "Writes through Raft are rejected when the budget is exhausted. Look for slow or missing followers, or give the pods more memory."
+          runbook_url: "docs/guides/troubleshooting.md#kvraftmemoryhigh"
       - alert: KvWritesDiscarded
         expr: increase(kvstore_writes_discarded_total[10m]) > 0
         for: 0m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} in {{ $labels.namespace }} discarded acknowledged writes"
-          description: "A write at level one or local lost to a value written at level strong, although its timestamp was later. Write such keys at level quorum or strong. See docs/concepts/failure-modes.md."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} discarded acknowledged writes"
+          description: "A write at level one or local was superseded by a value written at level strong, although its timestamp was later. Write such keys at level quorum or strong."
+          runbook_url: "docs/guides/troubleshooting.md#kvwritesdiscarded"
       - alert: KvClusterUnavailable
         expr: kvcluster_operator_available == 0 unless kvcluster_operator_stopped > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }} in {{ $labels.namespace }} is unavailable"
-          description: "Some partitions cannot serve a consistency level that is in use. The Available condition gives the cause and the remedy: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}. See docs/concepts/failure-modes.md."
+          summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} is unavailable"
+          description: "Some partitions cannot serve a consistency level that is in use. The Available condition gives the cause and the remedy: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          runbook_url: "docs/guides/troubleshooting.md#kvclusterunavailable"
       - alert: KvClusterDown
         # Needs only the nodes' metrics. The operator's metrics, if present, exclude stopped and deleted clusters.
         expr: |
@@ -188,19 +213,22 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No node of {{ $labels.cluster }} in {{ $labels.namespace }} is serving"
-          description: "All nodes are unready, unreachable or gone. Check kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }} and the cluster's pods. See docs/concepts/failure-modes.md."
+          summary: "No node of cluster {{ $labels.namespace }}/{{ $labels.cluster }} is serving"
+          description: "All nodes are unready, unreachable or gone. Check kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }} and the cluster's pods."
+          runbook_url: "docs/guides/troubleshooting.md#kvclusterdown"
       - alert: KvOperatorMemberLost
         expr: kvcluster_operator_members_live < kvcluster_operator_members unless kvcluster_operator_stopped > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.cluster }} in {{ $labels.namespace }} misses a member"
-          description: "The operator does not hear of all members; status.blockedBy tells more."
+          summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has an unreachable member"
+          description: "The operator has been unable to reach all members for 10 minutes. Check status.members and status.blockedBy: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          runbook_url: "docs/guides/troubleshooting.md#kvoperatormemberlost"
       - alert: KvOperatorApiErrors
         expr: sum(rate(kvcluster_operator_api_errors_total[5m])) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The operator is refused by the API server"
-          description: "Its log names the calls and the codes."
+          summary: "The operator's requests to the Kubernetes API server are failing"
+          description: "More than 0.5 requests per second have failed for 10 minutes. The operator's log lists the requests and their status codes."
+          runbook_url: "docs/guides/troubleshooting.md#kvoperatorapierrors"

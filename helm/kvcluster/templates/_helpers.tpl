@@ -10,7 +10,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end -}}
 
-{{/* With --reuse-values, a value that the installed chart did not have is absent. Every template must allow for that. */}}
+{{/* With --reuse-values, values that the installed chart version did not define are absent. Every template must handle that. */}}
 {{- define "kvcluster.monitoringLabels" -}}
 {{- merge (dict) (.Values.metrics.labels | default dict) (include "kvcluster.labels" . | fromYaml) | toYaml -}}
 {{- end -}}
@@ -41,8 +41,9 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
 {{/*
-A name without a registry resolves to Docker Hub, where anybody may own it, so new releases do not pull it. "helm template" (Argo CD) has no
-lookup and cannot distinguish a new release from one that pulls from Docker Hub. There, only the chart's own image names are not pulled.
+An image name without a registry resolves to Docker Hub, where a third party may own it, so new releases do not pull it.
+"helm template" (Argo CD) has no lookup and cannot distinguish a new release from one that already pulls from Docker Hub.
+In that case only the chart's default image names get the policy Never.
 */}}
 {{- define "kvcluster.pullPolicy" -}}
 {{- $host := splitList "/" .image.repository | first -}}
@@ -58,8 +59,9 @@ IfNotPresent
 {{- end -}}
 
 {{/*
-A setting that closes something: as the value says; without one closed in a new release, and after an upgrade as it was before. The Deployment
-remembers it. "helm template" sees no cluster: there it is closed.
+Resolves a setting whose default has changed. An explicit value wins. Otherwise a new release gets the default "new", and
+an upgrade keeps the value recorded in an annotation of the Deployment, or "was" if the Deployment predates the annotation.
+"helm template" cannot read the cluster and always uses "new".
 */}}
 {{- define "kvcluster.remembered" -}}
 {{- if kindIs "bool" .value -}}

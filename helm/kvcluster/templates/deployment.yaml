@@ -47,7 +47,7 @@ spec:
               value: {{ join "," .Values.watchNamespaces | quote }}
             - name: KV_LEADER_ELECTION
               value: {{ .Values.leaderElection | quote }}
-            - name: KV_LEASE_NAME # operators that watch all namespaces share one
+            - name: KV_LEASE_NAME # all operators that watch every namespace share one Lease
               value: {{ .Values.watchNamespaces | empty | ternary "kvcluster-operator" (include "kvcluster.name" .) }}
             - name: KV_CONSOLE
               value: {{ .Values.console.enabled | quote }}

@@ -1,5 +1,5 @@
 {{- if .Values.metrics.podMonitor }}
-# The storage pods of every KvCluster in the watched namespaces.
+# Scrapes the storage pods of every KvCluster in the watched namespaces.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -19,7 +19,7 @@ spec:
     - port: http
       path: /metrics
       relabelings:
-        # What the dashboards select by.
+        # The dashboards and alerts use these labels.
         - {sourceLabels: [__meta_kubernetes_pod_label_kvcluster_io_cluster], targetLabel: cluster}
         - {sourceLabels: [__meta_kubernetes_pod_label_kvcluster_io_zone], targetLabel: zone}
 {{- end }}
@@ -31,6 +31,7 @@ metadata:
   name: {{ include "kvcluster.name" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "kvcluster.monitoringLabels" . | nindent 4 }}
+{{- $docs := .Values.docsUrl | default "docs" | trimSuffix "/" }}
 spec:
-{{ .Files.Get "alerts/kvcluster.yaml" | indent 2 }}
+{{ .Files.Get "alerts/kvcluster.yaml" | replace "runbook_url: \"docs/" (printf "runbook_url: \"%s/" $docs) | indent 2 }}
 {{- end }}

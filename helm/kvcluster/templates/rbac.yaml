@@ -1,6 +1,7 @@
 {{- define "kvcluster.rules" -}}
-# The verbs that are used. What is applied (a PATCH) needs "create" too, for when it is not there yet; the API server asks for it and logs the
-# PATCH alone. Single objects are read only where they are patched by name. OperatorRightsE2E fails on a 403, reports unused ones.
+# Only the verbs that the operator uses. Server-side apply (a PATCH) also needs "create" when the object does not exist yet,
+# although the audit log shows only the PATCH. "get" is granted only for objects that are read or patched by name.
+# OperatorRightsE2E fails on any 403 and reports unused verbs.
 - apiGroups: [kvcluster.io]
   resources: [kvclusters]
   verbs: [get, list, watch, patch]
@@ -8,10 +9,10 @@
   resources: [kvclusters/status]
   verbs: [patch]
 - apiGroups: [kvcluster.io]
-  resources: [kvclusters/finalizers] # where the API server guards owner references that block deletion
+  resources: [kvclusters/finalizers] # needed for blockOwnerDeletion if the API server enforces owner reference permissions
   verbs: [update]
 - apiGroups: [""]
-  resources: [configmaps] # the ring: written by PUT, never by apply
+  resources: [configmaps] # the ring is written with PUT, never with server-side apply
   verbs: [list, watch, create, update]
 - apiGroups: [""]
   resources: [services, serviceaccounts]
@@ -32,13 +33,13 @@
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]
 - apiGroups: [""]
-  resources: [pods/eviction] # restarts of pods that serve: disruption budgets have a say
+  resources: [pods/eviction] # serving pods are restarted by eviction, which respects disruption budgets
   verbs: [create]
 - apiGroups: [""]
-  resources: [events] # own ones; and why a StatefulSet's pods are refused
+  resources: [events] # to record events, and to find out why a StatefulSet cannot create pods
   verbs: [create, list]
 - apiGroups: [""]
-  resources: [namespaces] # whether it gives pods their user ids, as on OpenShift
+  resources: [namespaces] # to detect namespaces that assign user IDs to pods, as on OpenShift
   verbs: [get]
 {{- end -}}
 {{- define "kvcluster.crdRule" -}}
@@ -83,17 +84,17 @@ metadata:
   labels: {{- include "kvcluster.labels" . | nindent 4 }}
 rules:
   {{- if .Values.watchNamespaces }}
-  - apiGroups: [kvcluster.io] # outlives the Roles of namespaces that are deleted
+  - apiGroups: [kvcluster.io] # still applies after a terminating namespace has lost its Role
     resources: [kvclusters]
     verbs: [get, list, watch, patch]
   - apiGroups: [""]
-    resources: [namespaces] # whether one is being deleted
+    resources: [namespaces] # to detect a terminating namespace
     resourceNames: {{- toYaml .Values.watchNamespaces | nindent 6 }}
     verbs: [get]
   {{- else }}
   {{- include "kvcluster.rules" . | nindent 2 }}
   - apiGroups: [""]
-    resources: [nodes] # the zone of a pod's machine
+    resources: [nodes] # to read the zone of a pod's Kubernetes node
     verbs: [get]
   {{- end }}
   {{- with include "kvcluster.crdRule" . }}
@@ -122,7 +123,7 @@ rules:
     resources: [leases]
     verbs: [get, create, update, patch]
   - apiGroups: [""]
-    resources: [pods] # whether the leader's is gone
+    resources: [pods] # to check whether the Lease holder's pod still exists
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -22,6 +22,6 @@ spec:
   selector:
     matchLabels: {{- include "kvcluster.selector" . | nindent 6 }}
   endpoints:
-    # Its metrics name the namespace of each cluster, which is not its own.
+    # honorLabels keeps each metric's namespace label, which is the KvCluster's namespace and not the operator's.
     - {port: http, path: /metrics, honorLabels: true}
 {{- end }}

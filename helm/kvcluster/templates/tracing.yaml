@@ -1,7 +1,7 @@
 {{- if .Values.tracing.enabled }}
 {{- $name := printf "%s-tracing" .Release.Name }}
-# An OpenTelemetry collector that takes traces of operator and storage pods, and a Jaeger that keeps them in memory and shows them. To try things; not a
-# place to keep traces. Storage pods send to it when their KvCluster says so: examples/traced.yaml.
+# An OpenTelemetry collector for traces from the operator and the storage pods, and a Jaeger instance that keeps them in
+# memory. For evaluation only. Storage pods send traces only if their KvCluster enables it; see examples/traced.yaml.
 apiVersion: v1
 kind: ConfigMap
 metadata:
