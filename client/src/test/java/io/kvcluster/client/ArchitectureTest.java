@@ -31,7 +31,7 @@ class ArchitectureTest {
                 .layer("plot")
                 .definedBy("io.kvcluster.client.plot")
                 .layer("cli")
-                .definedBy("io.kvcluster.client.cli")
+                .definedBy("io.kvcluster.client.cli..")
                 .whereLayer("cli")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("bench")
@@ -48,6 +48,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void cliPackagesAreFreeOfCycles() {
+        slices().matching("io.kvcluster.client.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    @Test
     void onlyTheLibrarySpeaksGrpc() {
         noClasses()
                 .that()
@@ -61,7 +66,7 @@ class ArchitectureTest {
     void onlyTheCommandLineParsesArgumentsAndConfiguresLogs() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.kvcluster.client.cli")
+                .resideOutsideOfPackage("io.kvcluster.client.cli..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("picocli..", "ch.qos.logback..")

@@ -2,6 +2,10 @@ package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.proto.kv.GetNodesResponse;
 import io.kvcluster.proto.kv.NodeView;
 import io.kvcluster.ring.Ring;
@@ -38,7 +42,7 @@ final class ClusterQueries {
         return switch (client.nodes(connection.timeout())) {
             case KvClient.Answer.Got(GetNodesResponse response) -> response;
             case KvClient.Answer.Failed(String reason, String message) ->
-                throw new Errors.CommandFailure(ExitCode.FAILED, unreachable(connection, message, reason));
+                throw new Errors.CommandFailure(ExitCode.FAILED, connection.unreachable(message, reason));
         };
     }
 
@@ -52,11 +56,6 @@ final class ClusterQueries {
         Map<String, KvClient.Answer<R>> answers = new LinkedHashMap<>();
         asked.forEach((name, answer) -> answers.put(name, answer.join()));
         return answers;
-    }
-
-    static String unreachable(ConnectionOptions connection, String message, String reason) {
-        return "no answer from " + connection.serversText() + ": " + message + " [" + reason + "]"
-                + "\nIs the cluster running? Name another server with --server or $KV_SERVER.";
     }
 
     static ObjectNode json(NodeView node) {

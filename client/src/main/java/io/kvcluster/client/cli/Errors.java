@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.cli.common.ExitCode;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.PrintWriter;

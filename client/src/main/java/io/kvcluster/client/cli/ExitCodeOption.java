@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.cli.common.ExitCode;
 import picocli.CommandLine.Option;
 
 /** The option that distinguishes a definite negative result from a failure. */

@@ -6,6 +6,11 @@ import io.kvcluster.client.Level;
 import io.kvcluster.client.bulk.ExportFile;
 import io.kvcluster.client.bulk.ExportGaps;
 import io.kvcluster.client.bulk.Exporter;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.ProgressLine;
+import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -62,7 +67,7 @@ final class ExportCommand implements Callable<Integer> {
         try (ExportFile lines = open();
                 KvClient client = level == Level.LOCAL ? SurvivorConnection.open(connection) : connection.open()) {
             if (client.awaitRing(connection.timeout()).isEmpty()) {
-                throw new IOException(ClusterQueries.unreachable(connection, "no ring", "NO_RING"));
+                throw new IOException(connection.unreachable("no ring", "NO_RING"));
             }
             Ring ring = client.ring().orElseThrow();
             Exporter exporter = new Exporter(client, connection.options(level), lines);

@@ -1,6 +1,7 @@
 package io.kvcluster.client.cli;
 
 import io.kvcluster.client.bulk.ExportGaps;
+import io.kvcluster.client.cli.common.Units;
 import java.util.ArrayList;
 import java.util.List;
 

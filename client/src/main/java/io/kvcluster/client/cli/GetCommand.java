@@ -5,6 +5,8 @@ import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Reading;
 import io.kvcluster.client.bulk.KeyText;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.Output;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;

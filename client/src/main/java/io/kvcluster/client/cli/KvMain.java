@@ -1,5 +1,8 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.cli.bench.BenchCommand;
+import io.kvcluster.client.cli.common.BinaryOutput;
+import io.kvcluster.client.cli.common.ExitCode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -30,7 +33,7 @@ import picocli.CommandLine.Spec;
             "With --detailed-exit-codes, 4: the key has no value, or a condition does not hold."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class KvMain implements Runnable {
+public final class KvMain implements Runnable, BinaryOutput {
     /** In the order of the help. */
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
@@ -64,7 +67,8 @@ public final class KvMain implements Runnable {
     }
 
     /** Where values go byte by byte: a file or another program, not a terminal. */
-    Optional<OutputStream> bytes() {
+    @Override
+    public Optional<OutputStream> bytes() {
         return Optional.ofNullable(bytes);
     }
 

@@ -5,6 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.bulk.KeyText;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.proto.kv.GetMappingResponse;
 import io.kvcluster.proto.kv.NodeView;
 import java.io.PrintWriter;
@@ -38,8 +42,7 @@ final class MappingCommand implements Callable<Integer> {
                 case KvClient.Answer.Got(GetMappingResponse mapping) ->
                     output.result(json(name, mapping), out -> print(name, mapping, out));
                 case KvClient.Answer.Failed(String reason, String message) ->
-                    throw new Errors.CommandFailure(
-                            ExitCode.FAILED, ClusterQueries.unreachable(connection, message, reason));
+                    throw new Errors.CommandFailure(ExitCode.FAILED, connection.unreachable(message, reason));
             }
             return ExitCode.DONE;
         }

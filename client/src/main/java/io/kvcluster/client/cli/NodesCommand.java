@@ -2,6 +2,10 @@ package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.proto.kv.GetNodesResponse;
 import io.kvcluster.proto.kv.NodeView;
 import java.util.concurrent.Callable;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvcluster.client.Address;
 import io.kvcluster.client.cli.Errors.CommandFailure;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;

@@ -11,6 +11,8 @@ import io.kvcluster.client.Reading;
 import io.kvcluster.client.ServedBy;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.bulk.KeyText;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.records.Bytes;
 import java.util.Base64;
 

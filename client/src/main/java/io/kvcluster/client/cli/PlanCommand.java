@@ -1,6 +1,10 @@
 package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Table;
+import io.kvcluster.client.cli.common.Units;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;

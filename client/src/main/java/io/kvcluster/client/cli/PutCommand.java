@@ -5,6 +5,8 @@ import io.kvcluster.client.Condition;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package io.kvcluster.client.cli;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Repairs;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.proto.kv.NodeView;
 import io.kvcluster.proto.repair.GetRepairResponse;
 import io.kvcluster.proto.repair.RepairStatus;

@@ -2,6 +2,9 @@ package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.proto.kv.NodeView;
 import io.kvcluster.ring.Ring;
 import java.io.PrintWriter;

@@ -2,6 +2,7 @@ package io.kvcluster.client.cli;
 
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.ReplicaListings;
+import io.kvcluster.client.cli.common.ConnectionOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

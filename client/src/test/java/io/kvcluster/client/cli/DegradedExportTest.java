@@ -9,6 +9,7 @@ import io.kvcluster.client.FakeCluster;
 import io.kvcluster.client.FakeNode;
 import io.kvcluster.client.FakeNode.Behaviour;
 import io.kvcluster.client.ServiceWithEmptyPods;
+import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.kv.StoredRecord;
 import java.io.IOException;

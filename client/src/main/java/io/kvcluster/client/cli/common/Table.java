@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.common;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Columns for people, left aligned unless their title begins with a plus sign. */
-final class Table {
+public final class Table {
     private final List<String[]> rows = new ArrayList<>();
     private final boolean[] right;
 
-    Table(String... titles) {
+    public Table(String... titles) {
         this.right = new boolean[titles.length];
         String[] header = new String[titles.length];
         for (int i = 0; i < titles.length; i++) {
@@ -20,12 +20,12 @@ final class Table {
         rows.add(header);
     }
 
-    Table row(Object... cells) {
+    public Table row(Object... cells) {
         rows.add(Arrays.stream(cells).map(String::valueOf).toArray(String[]::new));
         return this;
     }
 
-    void print(PrintWriter out) {
+    public void print(PrintWriter out) {
         int[] widths = new int[right.length];
         for (String[] row : rows) {
             for (int i = 0; i < row.length; i++) {

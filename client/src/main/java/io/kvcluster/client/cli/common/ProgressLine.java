@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.common;
 
 import java.io.PrintWriter;
 import java.util.concurrent.Executors;
@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** A line that tells how far a long command is: rewritten each half second on a terminal, else a new one each 10 s. */
-final class ProgressLine implements AutoCloseable {
+public final class ProgressLine implements AutoCloseable {
     private static final long TERMINAL_MILLIS = 500;
     private static final long FILE_MILLIS = 10_000;
 
@@ -24,7 +24,7 @@ final class ProgressLine implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("kv-progress").factory());
     }
 
-    static ProgressLine start(PrintWriter err, Supplier<String> text) {
+    public static ProgressLine start(PrintWriter err, Supplier<String> text) {
         boolean terminal = System.console() != null && System.console().isTerminal();
         ProgressLine line = new ProgressLine(err, text, terminal);
         long period = terminal ? TERMINAL_MILLIS : FILE_MILLIS;

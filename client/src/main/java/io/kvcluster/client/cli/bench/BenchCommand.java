@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.bench;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.KvClient;
@@ -10,6 +10,10 @@ import io.kvcluster.client.bench.KeyDistribution;
 import io.kvcluster.client.bench.Pace;
 import io.kvcluster.client.bench.ServerFigures;
 import io.kvcluster.client.bench.Sweep;
+import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.ProgressLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +39,7 @@ import picocli.CommandLine.Spec;
             "Writes keys bench/0, bench/1, …; figures of less than 30 s warm-up mean little."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand implements Callable<Integer> {
     @Mixin
     private ConnectionOptions connection;
 
@@ -154,7 +158,7 @@ final class BenchCommand implements Callable<Integer> {
                 .withNetworkThreads(networkThreads)
                 .withMaxInFlight(2 * Pace.MOST_IN_FLIGHT))) {
             if (!client.awaitConnected(connection.timeout()) && client.ring().isEmpty()) {
-                throw new IOException(ClusterQueries.unreachable(connection, "no ring", "NO_RING"));
+                throw new IOException(connection.unreachable("no ring", "NO_RING"));
             }
             ServerFigures.of(servers, client).check();
             Instant started = Instant.now();

@@ -1,10 +1,12 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.bench;
 
 import io.kvcluster.client.bench.BenchPlan;
 import io.kvcluster.client.bench.BenchResult;
 import io.kvcluster.client.bench.Latencies;
 import io.kvcluster.client.bench.Pace;
 import io.kvcluster.client.bench.ServerFigures;
+import io.kvcluster.client.cli.common.Table;
+import io.kvcluster.client.cli.common.Units;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

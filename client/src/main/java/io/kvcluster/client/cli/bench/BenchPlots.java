@@ -1,9 +1,10 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.bench;
 
 import io.kvcluster.client.bench.Latencies;
 import io.kvcluster.client.bench.Moment;
 import io.kvcluster.client.bench.Pace;
 import io.kvcluster.client.bench.ServerFigures;
+import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.plot.BarChart;
 import io.kvcluster.client.plot.LineChart;
 import io.kvcluster.client.plot.Series;

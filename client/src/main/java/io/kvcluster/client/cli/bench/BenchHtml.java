@@ -1,10 +1,12 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.bench;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.bench.BenchPlan;
 import io.kvcluster.client.bench.Latencies;
 import io.kvcluster.client.bench.Pace;
+import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.plot.HtmlPage;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

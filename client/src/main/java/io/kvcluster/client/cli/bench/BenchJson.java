@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.bench;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -6,6 +6,7 @@ import io.kvcluster.client.bench.BenchPlan;
 import io.kvcluster.client.bench.BenchResult;
 import io.kvcluster.client.bench.Latencies;
 import io.kvcluster.client.bench.Pace;
+import io.kvcluster.client.cli.common.Output;
 import java.time.Instant;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.common;
 
 import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClient;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 /** How a command reaches the cluster. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-final class ConnectionOptions {
+public final class ConnectionOptions {
     @Option(
             names = {"-s", "--server"},
             split = ",",
@@ -37,31 +37,37 @@ final class ConnectionOptions {
             description = "Reaches a node there and not at its own address, for example through kubectl port-forward.")
     private Map<String, Address> forwards = new LinkedHashMap<>();
 
-    KvClientConfig config() {
+    public KvClientConfig config() {
         return KvClientConfig.of(servers.toArray(Address[]::new)).withForwards(forwards);
     }
 
-    KvClient open() {
+    public KvClient open() {
         return KvClient.connect(config());
     }
 
-    Duration timeout() {
+    public Duration timeout() {
         return timeout;
     }
 
-    RequestOptions options(Level level) {
+    public RequestOptions options(Level level) {
         return RequestOptions.DEFAULT.at(level).within(timeout);
     }
 
     /** The options that select the same cluster again. */
-    String arguments() {
+    public String arguments() {
         StringBuilder text = new StringBuilder("--server " + serversText());
         forwards.forEach((node, address) ->
                 text.append(" --forward ").append(node).append('=').append(address));
         return text.toString();
     }
 
-    String serversText() {
+    public String serversText() {
         return String.join(",", servers.stream().map(Address::toString).toList());
+    }
+
+    /** Returns the error message for a cluster that does not respond. */
+    public String unreachable(String message, String reason) {
+        return "no answer from " + serversText() + ": " + message + " [" + reason + "]"
+                + "\nIs the cluster running? Name another server with --server or $KV_SERVER.";
     }
 }

@@ -1,9 +1,10 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.bench;
 
 import io.kvcluster.client.bench.BenchPlan;
 import io.kvcluster.client.bench.BenchResult;
 import io.kvcluster.client.bench.Pace;
 import io.kvcluster.client.bench.ServerFigures;
+import io.kvcluster.client.cli.common.Units;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;

@@ -1,7 +1,8 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.bench;
 
 import io.kvcluster.client.bench.Bench;
 import io.kvcluster.client.bench.BenchPlan;
+import io.kvcluster.client.cli.common.Units;
 import java.time.Duration;
 import java.util.Locale;
 

@@ -1,4 +1,4 @@
-package io.kvcluster.client.cli;
+package io.kvcluster.client.cli.common;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
 
 /** Where a command's result goes, and in which form. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-final class Output {
-    static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+public final class Output {
+    public static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
             .build();
@@ -39,16 +39,16 @@ final class Output {
             description = "table (default), json or yaml.")
     private Form form;
 
-    static ObjectNode object() {
+    public static ObjectNode object() {
         return JSON.createObjectNode();
     }
 
-    boolean isForPeople() {
+    public boolean isForPeople() {
         return form == Form.TABLE;
     }
 
     /** The result: the object for programs, or what {@code people} prints. */
-    void result(JsonNode programs, Consumer<PrintWriter> people) {
+    public void result(JsonNode programs, Consumer<PrintWriter> people) {
         PrintWriter out = out();
         addVersionStrings(programs);
         try {
@@ -74,36 +74,38 @@ final class Output {
     }
 
     /** Takes a value's bytes as they are; empty where a person reads them. */
-    Optional<OutputStream> bytes() {
-        return isForPeople() && spec.root().userObject() instanceof KvMain main ? main.bytes() : Optional.empty();
+    public Optional<OutputStream> bytes() {
+        return isForPeople() && spec.root().userObject() instanceof BinaryOutput main ? main.bytes() : Optional.empty();
     }
 
     /** Standard output as bytes, whatever the output form. */
-    OutputStream stream() {
-        return spec.root().userObject() instanceof KvMain main ? main.bytes().orElse(System.out) : System.out;
+    public OutputStream stream() {
+        return spec.root().userObject() instanceof BinaryOutput main
+                ? main.bytes().orElse(System.out)
+                : System.out;
     }
 
     /** A hint for the next step; only for people. */
-    void hint(String text) {
+    public void hint(String text) {
         if (isForPeople()) {
             err().println(text);
         }
     }
 
-    void complain(String text) {
+    public void complain(String text) {
         err().println("kv: " + text);
     }
 
-    PrintWriter out() {
+    public PrintWriter out() {
         return spec.commandLine().getOut();
     }
 
-    PrintWriter err() {
+    public PrintWriter err() {
         return spec.commandLine().getErr();
     }
 
     /** Colours only where a person looks. */
-    picocli.CommandLine.Help.Ansi ansi() {
+    public picocli.CommandLine.Help.Ansi ansi() {
         return spec.commandLine().getColorScheme().ansi();
     }
 }

@@ -1,0 +1,14 @@
+package io.kvcluster.client.cli.common;
+
+/** The exit codes of all commands. */
+public final class ExitCode {
+    public static final int DONE = 0;
+    public static final int FAILED = 1;
+    public static final int USAGE = 2;
+    /** A write may or may not have been applied. */
+    public static final int UNKNOWN = 3;
+    /** Only with --detailed-exit-codes: the key has no value, or a condition does not hold. */
+    public static final int NEGATIVE = 4;
+
+    private ExitCode() {}
+}
