@@ -140,6 +140,15 @@ public final class FakeCluster implements AutoCloseable {
                 table.clearHash().setHash(RingJson.hash(table.build())).build());
     }
 
+    /** Switches to the Siblings policy in the next epoch. A delete without a context then removes nothing. */
+    public void useSiblings() {
+        RingTable.Builder table =
+                ring.table().toBuilder().setEpoch(ring.epoch() + 1).setPreviousHash(ring.hash());
+        table.getDefaultsBuilder().setConflictResolution("Siblings");
+        ring = Ring.require(
+                table.clearHash().setHash(RingJson.hash(table.build())).build());
+    }
+
     /** As kill -9: connections break, requests in flight have no answer. The maps stay. */
     public void kill(int node) {
         servers.get(node).shutdownNow();

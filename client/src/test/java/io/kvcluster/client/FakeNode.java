@@ -100,6 +100,7 @@ public final class FakeNode {
     private volatile Supplier<Behaviour> behaviour = () -> SERVE;
     private volatile boolean readsToo = true;
     private volatile boolean earlierRelease;
+    private volatile boolean withholdsRing;
     private volatile Consumer<ListKeysResponse.Builder> listings = _ -> {};
 
     FakeNode(FakeCluster owner, int index) {
@@ -139,6 +140,11 @@ public final class FakeNode {
     /** Lists keys as a release that knows no stored records and does not identify itself. */
     public void actAsEarlierRelease() {
         earlierRelease = true;
+    }
+
+    /** Never responds to GetRing, but serves all other requests. */
+    public void withholdRing() {
+        withholdsRing = true;
     }
 
     /** Changes each listing before it is sent. */
@@ -352,6 +358,15 @@ public final class FakeNode {
                     request.getIfExists(),
                     request.getKey(),
                     observer)) {
+                return;
+            }
+            if (owner.ring().defaults().getConflictResolution().equals("Siblings")
+                    && request.getContext().isEmpty()) {
+                serve(
+                        observer,
+                        () -> Optional.of(WriteResponse.newBuilder()
+                                .setVersion(owner.nextVersion())
+                                .build()));
                 return;
             }
             serve(
@@ -582,6 +597,9 @@ public final class FakeNode {
     private final class Cluster extends ClusterServiceGrpc.ClusterServiceImplBase {
         @Override
         public void getRing(GetRingRequest request, StreamObserver<GetRingResponse> observer) {
+            if (withholdsRing) {
+                return;
+            }
             observer.onNext(
                     GetRingResponse.newBuilder().setRing(owner.ring().table()).build());
             observer.onCompleted();

@@ -20,7 +20,12 @@ final class Deletes {
         this.client = client;
         this.options = options;
         this.readsFirst = options.context().isEmpty()
-                && keepsSiblings(client.awaitRing(options.timeout().dividedBy(2)));
+                && mayKeepSiblings(client.awaitRing(options.timeout().dividedBy(2)));
+    }
+
+    /** Without a ring the conflict policy is unknown. Reading first is correct under every policy. */
+    private static boolean mayKeepSiblings(Optional<Ring> ring) {
+        return ring.isEmpty() || keepsSiblings(ring);
     }
 
     /** Whether a write replaces only the values that its context covers. */

@@ -47,6 +47,18 @@ class KvCommandsTest {
     }
 
     @Test
+    void deleteRemovesSiblingsEvenIfTheRingDoesNotArrive() {
+        cluster.useSiblings();
+        assertThat(Kv.run("put", server, "k", "v").code()).isEqualTo(0);
+        cluster.nodes().forEach(FakeNode::withholdRing);
+
+        Kv delete = Kv.run("delete", server, "k");
+
+        assertThat(delete.code()).as(delete.err()).isEqualTo(0);
+        assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.map()).isEmpty());
+    }
+
+    @Test
     void writesWithAConditionAreAppliedOnlyIfItHolds() {
         Kv first = Kv.run("put", server, "-o", "json", "--if-absent", "k", "1");
         assertThat(first.code()).as(first.err()).isEqualTo(0);
