@@ -12,9 +12,11 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "delete", mixinStandardHelpOptions = true, description = "Removes a key, or all keys with a prefix.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -37,7 +39,10 @@ final class DeleteCommand implements Callable<Integer> {
     @Option(names = "--base64", description = "KEY is base64.")
     private boolean base64;
 
-    @Option(names = "--prefix", description = "Removes every key that begins with KEY. This is not atomic.")
+    @Option(
+            names = "--prefix",
+            converter = PrefixFlag.class,
+            description = "Removes every key that begins with KEY. This is not atomic.")
     private boolean prefix;
 
     @Option(names = "--dry-run", description = "With --prefix: lists the keys and removes nothing.")
@@ -82,6 +87,17 @@ final class DeleteCommand implements Callable<Integer> {
             WriteOutcome outcome = new Deletes(client, options).delete(name).join();
             Outcomes.print(output, "delete of", name, outcome);
             return Outcomes.exitCode(outcome);
+        }
+    }
+
+    /** Replaces picocli's "is not a boolean" error for {@code --prefix=p} with the correct syntax. */
+    static final class PrefixFlag implements ITypeConverter<Boolean> {
+        @Override
+        public Boolean convert(String value) {
+            if (value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false")) {
+                return Boolean.valueOf(value);
+            }
+            throw new TypeConversionException("it takes no value. Pass the prefix as KEY: kv delete --prefix " + value);
         }
     }
 }

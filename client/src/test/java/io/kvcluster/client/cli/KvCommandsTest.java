@@ -59,6 +59,13 @@ class KvCommandsTest {
     }
 
     @Test
+    void deleteWithPrefixRemovesOnlyMatchingKeys() {
+        List.of("p/1", "p/2", "q").forEach(key -> Kv.run("put", server, key, "v"));
+        assertThat(Kv.run("delete", server, "--prefix", "p/").out()).contains("2 keys deleted");
+        assertThat(Kv.run("keys", server).out().lines()).containsExactly("q");
+    }
+
+    @Test
     void writesWithAConditionAreAppliedOnlyIfItHolds() {
         Kv first = Kv.run("put", server, "-o", "json", "--if-absent", "k", "1");
         assertThat(first.code()).as(first.err()).isEqualTo(0);

@@ -25,6 +25,7 @@ class KvUsageTest {
                 "get k --base64                        | is not base64",
                 "get k -o xml                          | xml",
                 "put k v --context !!                  | is not base64",
+                "delete --prefix=p                     | Pass the prefix as KEY: kv delete --prefix p",
                 "import                                | FILE",
                 "import x --format xml                 | must be one of auto, json, json-lines, csv, consul, etcd, redis, debian-packages",
                 "import x --concurrency 0              | must be 1..10000",
