@@ -14,6 +14,7 @@ import io.kvcluster.proto.kv.GetResponse;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.ListKeysRequest;
 import io.kvcluster.proto.kv.ListKeysResponse;
+import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.kv.WriteResponse;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
@@ -97,31 +98,15 @@ public final class KvClient implements AutoCloseable {
     /** Writes a value that expires at an exact time, for example that of a {@link Reading}. The TTL of the options is not used. */
     public CompletableFuture<WriteOutcome> putUntilAsync(
             ByteString key, ByteString value, Instant expiresAt, RequestOptions options) {
-        return bounded(
-                Messages::notWritten,
-                () -> write(
-                        KvServiceGrpc.getPutMethod(),
-                        key,
-                        options,
-                        epoch -> Messages.until(expiresAt, Messages.put(key, value, options, epoch)),
-                        outcome -> outcome,
-                        Messages::notWritten));
+        return sendPut(key, options, epoch -> Messages.until(expiresAt, Messages.put(key, value, options, epoch)));
     }
 
     /** As {@link #putUntilAsync}, with a condition. */
     public CompletableFuture<ConditionalOutcome> putIfUntilAsync(
             Condition condition, ByteString key, ByteString value, Instant expiresAt, RequestOptions options) {
         RequestOptions strong = options.at(Level.STRONG);
-        return bounded(
-                Messages::notWrittenIf,
-                () -> write(
-                        KvServiceGrpc.getPutMethod(),
-                        key,
-                        strong,
-                        epoch -> Messages.putIf(
-                                condition, Messages.until(expiresAt, Messages.put(key, value, strong, epoch))),
-                        ConditionalOutcome.Ended::new,
-                        Messages::notWrittenIf));
+        return sendPutIf(
+                condition, key, strong, epoch -> Messages.until(expiresAt, Messages.put(key, value, strong, epoch)));
     }
 
     public WriteOutcome put(ByteString key, ByteString value, RequestOptions options) {
@@ -175,29 +160,13 @@ public final class KvClient implements AutoCloseable {
     }
 
     public CompletableFuture<WriteOutcome> putAsync(ByteString key, ByteString value, RequestOptions options) {
-        return bounded(
-                Messages::notWritten,
-                () -> write(
-                        KvServiceGrpc.getPutMethod(),
-                        key,
-                        options,
-                        epoch -> Messages.put(key, value, options, epoch),
-                        outcome -> outcome,
-                        Messages::notWritten));
+        return sendPut(key, options, epoch -> Messages.put(key, value, options, epoch));
     }
 
     public CompletableFuture<ConditionalOutcome> putIfAsync(
             Condition condition, ByteString key, ByteString value, RequestOptions options) {
         RequestOptions strong = options.at(Level.STRONG);
-        return bounded(
-                Messages::notWrittenIf,
-                () -> write(
-                        KvServiceGrpc.getPutMethod(),
-                        key,
-                        strong,
-                        epoch -> Messages.putIf(condition, Messages.put(key, value, strong, epoch)),
-                        ConditionalOutcome.Ended::new,
-                        Messages::notWrittenIf));
+        return sendPutIf(condition, key, strong, epoch -> Messages.put(key, value, strong, epoch));
     }
 
     public CompletableFuture<WriteOutcome> deleteAsync(ByteString key, RequestOptions options) {
@@ -451,6 +420,27 @@ public final class KvClient implements AutoCloseable {
                                 },
                                 failed)
                         .start());
+    }
+
+    private CompletableFuture<WriteOutcome> sendPut(
+            ByteString key, RequestOptions options, LongFunction<PutRequest> request) {
+        return bounded(
+                Messages::notWritten,
+                () -> write(
+                        KvServiceGrpc.getPutMethod(), key, options, request, outcome -> outcome, Messages::notWritten));
+    }
+
+    private CompletableFuture<ConditionalOutcome> sendPutIf(
+            Condition condition, ByteString key, RequestOptions options, LongFunction<PutRequest> request) {
+        return bounded(
+                Messages::notWrittenIf,
+                () -> write(
+                        KvServiceGrpc.getPutMethod(),
+                        key,
+                        options,
+                        epoch -> Messages.putIf(condition, request.apply(epoch)),
+                        ConditionalOutcome.Ended::new,
+                        Messages::notWrittenIf));
     }
 
     private <Q, O> CompletableFuture<O> write(
