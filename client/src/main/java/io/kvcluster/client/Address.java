@@ -1,10 +1,10 @@
 package io.kvcluster.client;
 
 /**
- * Where a server listens.
+ * The network address of a server.
  *
- * @param host name, IPv4 or IPv6 address; IPv6 without brackets
- * @param port 1..65535
+ * @param host a host name, an IPv4 address, or an IPv6 address without brackets
+ * @param port 1 to 65535
  */
 public record Address(String host, int port) {
     public Address {
@@ -17,9 +17,10 @@ public record Address(String host, int port) {
     }
 
     /**
-     * Reads {@code host:port}, {@code [ipv6]:port} or {@code host} alone.
+     * Parses {@code host:port}, {@code [ipv6]:port}, or a host without a port.
      *
-     * @throws IllegalArgumentException saying what is wrong with it
+     * @param defaultPort the port to use if the text has none
+     * @throws IllegalArgumentException if the host or the port is invalid
      */
     public static Address parse(String text, int defaultPort) {
         int colon = text.lastIndexOf(':');

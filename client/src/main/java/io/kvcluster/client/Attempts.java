@@ -14,9 +14,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of one key, from its first attempt to its outcome. A write is attempted again only after an attempt that
- * certainly had no effect, so it takes effect at most once; a read is attempted again after anything that may pass, and
- * gives each node but the last chance only half of the time that is left.
+ * The retry loop of a single operation.
+ *
+ * <p>A write is retried only after an attempt that is known to have had no effect, so it is applied at most once. A
+ * read is retried after any retryable error. If other nodes are available, each read attempt gets half of the remaining
+ * time.
  */
 final class Attempts<Q, R, O> {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
@@ -24,7 +26,7 @@ final class Attempts<Q, R, O> {
     private static final long SHORTEST_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long FAIR_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MOST_ATTEMPTS = 10_000;
-    /** Two nodes that each take the other for the leader are not asked for ever without a pause. */
+    /** Redirects beyond this number use backoff, because two nodes may each name the other as the leader. */
     private static final int MOST_REDIRECTS = 5;
 
     private final Engine engine;
@@ -50,7 +52,7 @@ final class Attempts<Q, R, O> {
         WRITE
     }
 
-    /** Which node an attempt goes to. */
+    /** Selects the node for each attempt. */
     interface Target {
         Node choose(Set<Node> tried);
 
@@ -65,18 +67,23 @@ final class Attempts<Q, R, O> {
             choose(tried).send(method, request, timeoutNanos, traceparent, then);
         }
 
-        /** Whether another attempt can go to another node. */
+        /** Returns whether a retry can go to a different node. */
         boolean hasAlternatives();
 
-        /** The node that was asked named the leader. @return whether the next attempt reaches it, directly or through a follower */
+        /**
+         * Records the leader named by a redirect.
+         *
+         * @return whether the next attempt can reach the leader, directly or through a follower
+         */
         default boolean canAsk(String leader) {
             return false;
         }
     }
 
     /**
-     * @param request makes the message from the epoch of the client's ring
-     * @param failed makes the outcome of the last failure
+     * @param request builds the request from the client's current ring epoch
+     * @param done converts a response to the outcome
+     * @param failed converts the final failure to the outcome
      */
     Attempts(
             Engine engine,
@@ -98,7 +105,10 @@ final class Attempts<Q, R, O> {
         this.deadline = begin + timeout.toNanos();
     }
 
-    /** Call once. The future never fails; its continuations run on a network thread and must not block. */
+    /**
+     * Starts the operation; call only once. The future never completes exceptionally. Its continuations run on a
+     * network thread and must not block.
+     */
     CompletableFuture<O> start() {
         attempt();
         return outcome;
@@ -143,7 +153,7 @@ final class Attempts<Q, R, O> {
         tried = with(node);
         boolean redirected = !failure.leader().isEmpty() && target.canAsk(failure.leader());
         if (redirected) {
-            tried = Set.of(node); // who follows now may have been asked, and may lead since
+            tried = Set.of(node); // A node that was tried earlier may have become the leader since.
             redirects++;
         }
         boolean atOnce = redirected ? redirects <= MOST_REDIRECTS : elsewhere && attempts <= 2;
@@ -156,19 +166,22 @@ final class Attempts<Q, R, O> {
                 : failure.withMessage(failure.message() + "; this client has no connection to the leader's address");
     }
 
-    /** For a read that its deadline cut off, the error of the attempt before is more precise. */
+    /** If a read timed out, prefers the error of the previous attempt, which is more specific. */
     private CallFailure mostTelling(CallFailure last) {
         CallFailure before = earlier;
         boolean cutOff = kind == Kind.READ && last.reason().equals(ClientReason.NO_ANSWER.name());
         return cutOff && before != null ? before : last;
     }
 
-    /** A write that is sent just before its deadline could end unknown; without sending it, it is certainly not applied. */
+    /**
+     * Returns the minimum time that must remain for a retry. A write sent just before its deadline would probably have
+     * an unknown outcome, whereas an unsent write is known not to be applied.
+     */
     private long fairNanos() {
         return kind == Kind.READ ? 0 : Math.min(FAIR_WRITE_NANOS, (deadline - begin) / 3);
     }
 
-    /** At once when another node may do better; each node has its turn before the pauses begin. */
+    /** Schedules the next attempt. Every eighth attempt makes all nodes eligible again. */
     private void again(long pauseNanos, CallFailure last) {
         if (attempts % 8 == 0) {
             tried = Set.of();

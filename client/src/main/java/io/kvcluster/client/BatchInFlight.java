@@ -21,12 +21,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch is no transaction: its operations are independent, so they are grouped by the replica that each key routes to,
- * cut to the service's limits, and sent at once. This happens in rounds: each operation is retried by the same rules as
- * when it came alone, and of several operations of one key each waits until the one before has its outcome.
+ * Executes a batch. The operations are independent, so they are grouped by destination node, split to fit the server's
+ * limits, and sent in parallel.
+ *
+ * <p>Execution proceeds in rounds. Each operation follows the same retry rules as a single operation. Operations on the
+ * same key go in separate rounds, each after the previous one has completed.
  */
 final class BatchInFlight {
-    /** Limits of the service for one request; a group is cut below them. */
+    /** The server's limits for one request. Larger groups are split. */
     private static final int MOST_OPERATIONS = 1000;
 
     private static final long MOST_BYTES = 4_000_000;
@@ -38,7 +40,7 @@ final class BatchInFlight {
     private final String traceparent = CallerTrace.traceparent();
     private final AtomicReferenceArray<@Nullable BatchOutcome> outcomes;
     private final CompletableFuture<List<BatchOutcome>> result = new CompletableFuture<>();
-    private final Set<Node> tried = new HashSet<>(); // between rounds only
+    private final Set<Node> tried = new HashSet<>(); // accessed only between rounds
     private int round;
 
     private record Missed(int index, CallFailure failure, Node node) {}
@@ -87,7 +89,7 @@ final class BatchInFlight {
 
     private void nextRound(List<Missed> missed, List<Integer> waiting) {
         long pause = engine.pauseNanos(Duration.ofMillis(10), Duration.ofMillis(500), round);
-        // As for single writes: a write that is sent too late could end unknown.
+        // As with single writes, a retry too close to the deadline risks an unknown outcome.
         long fair = Math.min(Duration.ofSeconds(1).toNanos(), options.timeout().toNanos() / 3);
         boolean time = deadline - engine.nanoTime() - pause > fair;
         if (round % 8 == 0) {
@@ -135,7 +137,7 @@ final class BatchInFlight {
         result.complete(List.copyOf(all));
     }
 
-    /** By the node that each key routes to; further operations of the same key go to {@code waiting}. */
+    /** Groups operations by destination node. Later operations on the same key are added to {@code waiting}. */
     private List<Group> groups(List<Integer> open, List<Integer> waiting) {
         Set<ByteString> keys = new HashSet<>();
         Map<Node, Group> current = new LinkedHashMap<>();
@@ -158,7 +160,7 @@ final class BatchInFlight {
         return all;
     }
 
-    /** One request of the batch call. */
+    /** The operations of one Batch RPC. */
     private final class Group {
         private final Node node;
         private final List<Integer> indexes = new ArrayList<>();

@@ -7,9 +7,10 @@ import java.util.Optional;
 /**
  * The result of one item of {@link KvClient#conditionalBatch}.
  *
- * @param outcome as {@link KvClient#batch} returns it; a mismatch is a {@link WriteOutcome.NotApplied} with reason {@code VERSION_MISMATCH}
- * @param mismatch present if the item's condition did not hold; it has the key's current version
- * @param expiresAt of a value that was read; empty if it never expires
+ * @param outcome the outcome that {@link KvClient#batch} would return; a failed condition is a {@link
+ *     WriteOutcome.NotApplied} with reason {@code VERSION_MISMATCH}
+ * @param mismatch the key's current version, present only if the item's condition was not met
+ * @param expiresAt the expiry of the value that was read; empty if it never expires
  */
 public record BatchOutcome(
         Outcome outcome, Optional<ConditionalOutcome.Mismatch> mismatch, Optional<Instant> expiresAt) {

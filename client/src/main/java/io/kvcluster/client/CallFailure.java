@@ -14,15 +14,15 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The error of one attempt, and its consequences for the caller.
+ * The error of one attempt, classified for the retry logic.
  *
- * @param nothingApplied a write of this attempt certainly had and will have no effect
- * @param retryable another attempt may succeed
- * @param nodeSuspect the node, or the way to it, is the likely cause: prefer others for a while
- * @param ringEpoch of a newer ring that the error named, or 0
- * @param context causal context of a read that found nothing, or empty
- * @param version of the key now, when the condition of a write does not hold
- * @param leader name of the member that takes the key's writes, when the asked one does not; or empty
+ * @param nothingApplied true if a write in this attempt is guaranteed never to take effect
+ * @param retryable true if another attempt may succeed
+ * @param nodeSuspect true if the node or the connection is the likely cause, so other nodes should be preferred
+ * @param ringEpoch the newer ring epoch that the error reported, or 0
+ * @param context the causal context of a read that found no value, or empty
+ * @param version the key's current version if a write's condition was not met
+ * @param leader the name of the partition's leader if the node redirected the write, or empty
  */
 record CallFailure(
         String reason,
@@ -40,19 +40,19 @@ record CallFailure(
         this(reason, message, nothingApplied, retryable, nodeSuspect, 0, ByteString.EMPTY, 0, "");
     }
 
-    /** @param reachedTransport a connection had taken the request; without that nothing can have been applied */
+    /** @param reachedTransport whether a connection accepted the request; if not, it cannot have been applied */
     static CallFailure of(Status status, Metadata trailers, boolean reachedTransport, String node) {
         return errorInfo(status, trailers)
                 .map(info -> told(status, info))
                 .orElseGet(() -> guessed(status, reachedTransport, node));
     }
 
-    /** The result of one operation of a batch. */
+    /** Converts the failure of one operation in a batch. */
     static CallFailure of(Failure failure) {
         return of(failure, false);
     }
 
-    /** The result of one operation of a session. */
+    /** Converts the failure of one operation in a session. */
     static CallFailure ofSession(Failure failure) {
         return of(failure, leavesService(failure.getReason().name()));
     }
@@ -87,7 +87,10 @@ record CallFailure(
                 reason, newMessage, nothingApplied, retryable, nodeSuspect, ringEpoch, context, version, leader);
     }
 
-    /** By the code; facts that the error carries make the verdict more careful, never less. */
+    /**
+     * Classifies an error from a kvcluster node. A write counts as not applied only if the status code guarantees it
+     * and the metadata does not contradict it.
+     */
     private static CallFailure told(Status status, ErrorInfo info) {
         String reason = info.getReason();
         boolean codeSaysNothing = switch (status.getCode()) {
@@ -125,7 +128,7 @@ record CallFailure(
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            return 0; // no version that a server gives
+            return 0; // Servers never assign version 0.
         }
     }
 
@@ -133,7 +136,7 @@ record CallFailure(
         try {
             return ByteString.copyFrom(Base64.getUrlDecoder().decode(base64url));
         } catch (IllegalArgumentException e) {
-            return ByteString.EMPTY; // a context is only a hint about the versions that this client has seen
+            return ByteString.EMPTY; // The context is only a hint about the versions that this client has seen.
         }
     }
 
@@ -148,7 +151,7 @@ record CallFailure(
                 reachedTransport
                         ? new CallFailure(
                                 ClientReason.NO_ANSWER.name(),
-                                "no answer from " + node + ": " + detail,
+                                "no response from " + node + ": " + detail,
                                 false,
                                 true,
                                 true)
@@ -161,17 +164,19 @@ record CallFailure(
             case UNIMPLEMENTED ->
                 new CallFailure(
                         ClientReason.PROTOCOL.name(),
-                        node + " does not offer this service; is it a kvcluster node's client port? " + detail,
+                        node
+                                + " does not implement this service; check that the address is the gRPC port of a kvcluster node. "
+                                + detail,
                         true,
                         false,
                         true);
             default ->
                 new CallFailure(
-                        ClientReason.PROTOCOL.name(), node + " answered " + detail, !reachedTransport, true, true);
+                        ClientReason.PROTOCOL.name(), node + " returned " + detail, !reachedTransport, true, true);
         };
     }
 
-    /** For an error without this information: reasons below NO_RING are the request's own fault. */
+    /** Infers retryability for an error without that metadata. Reasons numbered below NO_RING are permanent. */
     private static boolean mayPass(Status.Code code, String name) {
         return switch (code) {
             case INVALID_ARGUMENT, FAILED_PRECONDITION, UNIMPLEMENTED, NOT_FOUND, ABORTED, OUT_OF_RANGE -> false;
@@ -207,7 +212,7 @@ record CallFailure(
                         return Optional.of(info);
                     }
                 } catch (InvalidProtocolBufferException e) {
-                    return Optional.empty(); // not an error of our servers: judged by its code alone
+                    return Optional.empty(); // Not a kvcluster error; only its status code is used.
                 }
             }
         }

@@ -1,16 +1,20 @@
 package io.kvcluster.client;
 
-/** Reasons that arise in the client. They stand beside the names of the service's Reason in outcomes. */
+/**
+ * Failure reasons that originate in the client. The {@code reason} of an outcome is the name of one of these constants
+ * or of the server's {@code Reason} enum.
+ */
 public enum ClientReason {
-    /** No connection to any node. */
+    /** The request was not sent because the node could not be reached. */
     NODE_UNREACHABLE,
-    /** The connection broke, or no answer came, after the request had left. */
+    /** The request was sent, but the connection broke or the response did not arrive in time. */
     NO_ANSWER,
-    /** A server, or something before it, answered outside the protocol. */
+    /** A server or a proxy sent a response that violates the protocol. */
     PROTOCOL,
-    /** More operations are in flight than the configuration allows. */
+    /** {@link KvClientConfig#maxInFlight} operations are already in flight. */
     CLIENT_OVERLOADED,
     /** The calling thread was interrupted. */
     INTERRUPTED,
+    /** The client was closed before the operation completed. */
     CLIENT_CLOSED
 }

@@ -1,11 +1,14 @@
 package io.kvcluster.client;
 
-/** What must hold of a key so that a write is applied. Such a write is made at level {@code strong}, whatever its options say. */
+/**
+ * The precondition of a conditional write. A conditional write always uses {@link Level#STRONG}, regardless of its
+ * options.
+ */
 public sealed interface Condition {
     /**
-     * Nobody has written the key since an answer showed this version.
+     * The key still has the given version.
      *
-     * @param version of the answer; 0 is {@link Absent}
+     * @param version a version from an earlier response; 0 is equivalent to {@link Absent}
      */
     record Version(long version) implements Condition {}
 

@@ -1,14 +1,17 @@
 package io.kvcluster.client;
 
-/** How a put or delete with a {@link Condition} ended. */
+/** The outcome of a put or delete with a {@link Condition}. */
 public sealed interface ConditionalOutcome {
-    /** It was applied; or the condition was not judged, or nobody knows whether it was. */
+    /**
+     * Any result other than a mismatch: the write was applied, was rejected for another reason, or has an unknown
+     * outcome.
+     */
     record Ended(WriteOutcome outcome) implements ConditionalOutcome {}
 
     /**
-     * The condition does not hold. Nothing was applied, nor ever will be.
+     * The condition was not met. The write was not applied and never will be.
      *
-     * @param version of the key now; 0 when it has no value
+     * @param version the key's current version, or 0 if it has no value
      */
     record Mismatch(long version) implements ConditionalOutcome {}
 }

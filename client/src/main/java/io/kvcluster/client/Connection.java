@@ -5,8 +5,8 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel as its connector made it.
+ * A gRPC channel and its event loop.
  *
- * @param turns the thread that serves it, on which sessions run; null: it carries unary calls only
+ * @param turns the event loop that serves the channel and runs its sessions; null to use only unary calls
  */
 record Connection(ManagedChannel channel, @Nullable EventLoop turns) {}

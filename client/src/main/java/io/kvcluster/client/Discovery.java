@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps {@link Nodes} up to date: at the start, when an answer names a newer ring, soon after failures, each second while a member
- * is not connected, and each half minute anyway. One refresh at a time.
+ * Keeps the topology in {@link Nodes} up to date. A refresh runs at startup, when a response reports a newer ring
+ * epoch, shortly after a failure, every second while a member is disconnected, and otherwise every 30 seconds. At most
+ * one refresh runs at a time.
  */
 final class Discovery {
     static final long TICK_MILLIS = 500;
@@ -55,15 +56,15 @@ final class Discovery {
         timer.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** The epoch of the ring that an answer named, or 0. */
+    /** Refreshes from the given node if its response reported a newer ring epoch. An epoch of 0 is ignored. */
     void heard(long ringEpoch, Node node) {
         if (ringEpoch > nodes.topology().epoch()) {
-            wanted = true; // if a refresh runs already, it may have asked before the new ring
+            wanted = true; // A refresh that is already running may return the older ring.
             refresh(node);
         }
     }
 
-    /** As above, of any node. */
+    /** Refreshes from any node if the epoch is newer than the client's. */
     void heard(long ringEpoch) {
         if (ringEpoch > nodes.topology().epoch()) {
             wanted = true;
@@ -71,7 +72,7 @@ final class Discovery {
         }
     }
 
-    /** Something failed: ask again at the next tick. */
+    /** Requests a refresh at the next tick. */
     void want() {
         wanted = true;
     }
@@ -88,7 +89,10 @@ final class Discovery {
         }
     }
 
-    /** In turn: each node knows the others' present addresses better than its own. */
+    /**
+     * Returns the nodes to skip in the next refresh. Refreshes rotate because a node reports its peers' addresses more
+     * reliably than its own.
+     */
     private Set<Node> notAgain() {
         Set<Node> not = new HashSet<>(failed);
         Optional.ofNullable(lastAsked).ifPresent(not::add);
@@ -96,9 +100,10 @@ final class Discovery {
     }
 
     /**
-     * Reads a key at quorum, the way that requests take: a process that has just started, or that its peers cannot hear, may
-     * answer other questions long before it can serve, and a write that it keeps would be unknown for ever. The key is
-     * another one each time, for some partitions may lack a quorum whatever this node does.
+     * Probes a suspect node with a quorum read, which exercises the normal request path. A node that has just started
+     * or is cut off from its peers may respond to simpler requests long before it can serve, and writes sent to it
+     * would have an unknown outcome. Each probe uses a different key, because some partitions may lack a quorum even if
+     * this node is healthy.
      */
     private void probe(Node node) {
         GetRequest read = GetRequest.newBuilder()
@@ -159,7 +164,7 @@ final class Discovery {
             case RingCheck.Invalid invalid -> {
                 if (table.getEpoch() > 0) {
                     LOG.warn(
-                            "{} sent a ring that this client cannot read; keys are not routed: {}",
+                            "{} sent a ring that this client cannot parse; requests are not routed by key: {}",
                             node,
                             invalid.message());
                 }
@@ -174,13 +179,13 @@ final class Discovery {
                 .filter(known -> !known.clusterId().equals(ring.clusterId()))
                 .isPresent();
         if (other) {
-            LOG.warn("{} belongs to another cluster (id {}): its ring is not used", node, ring.clusterId());
+            LOG.warn("{} belongs to another cluster (id {}); ignoring its ring", node, ring.clusterId());
         }
         return !other;
     }
 
     private void missed(CallFailure failure, Node node) {
-        LOG.debug("ring not learned from {}: {}", node, failure.message());
+        LOG.debug("failed to fetch the ring from {}: {}", node, failure.message());
         if (!failed.add(node) || failed.size() >= nodes.all().size()) {
             failed.clear();
         }

@@ -5,7 +5,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** The shared parts of all operations in flight: the nodes, the timer, time and chance. */
+/** The state shared by all operations of a client: nodes, discovery, timer, clock and random generator. */
 record Engine(
         Nodes nodes, Discovery discovery, ScheduledExecutorService timer, LongSupplier clock, RandomGenerator random) {
 
@@ -13,7 +13,10 @@ record Engine(
         return clock.getAsLong();
     }
 
-    /** Doubles with each attempt up to the longest; the upper half of it is chance, so that clients do not march in step. */
+    /**
+     * Returns an exponential backoff, capped at {@code longest}. Jitter of up to half the delay keeps clients from
+     * retrying in lockstep.
+     */
     long pauseNanos(Duration first, Duration longest, int attempt) {
         long full = Math.min(longest.toNanos(), first.toNanos() << Math.min(attempt - 1, 20));
         return full / 2 + random.nextLong(full / 2 + 1);

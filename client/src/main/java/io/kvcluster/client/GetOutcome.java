@@ -3,12 +3,15 @@ package io.kvcluster.client;
 import com.google.protobuf.ByteString;
 import java.util.List;
 
-/** How a read ended. */
+/** The outcome of a read. */
 public sealed interface GetOutcome extends Outcome {
     /**
-     * @param value with siblings that of the newest
-     * @param context give it back with the write that builds on this read
-     * @param siblings all concurrent values, newest first; empty when there is only one
+     * The key has a value.
+     *
+     * @param value the value; if there are siblings, the newest one
+     * @param version the version of the value, for use in a {@link Condition.Version}
+     * @param context the causal context; pass it to {@link RequestOptions#after} for a write that replaces these values
+     * @param siblings all concurrent values, newest first; empty if there is only one value
      */
     record Found(ByteString value, long version, ByteString context, List<Sibling> siblings, ServedBy servedBy)
             implements GetOutcome {
@@ -18,17 +21,18 @@ public sealed interface GetOutcome extends Outcome {
     }
 
     /**
-     * There is no value: never written, or deleted.
+     * The key has no value: it was never written, was deleted, or has expired.
      *
-     * @param context as in {@link Found}; empty for a key that was never written
+     * @param context the causal context, as in {@link Found}; empty if the key was never written
      */
     record NotFound(ByteString context) implements GetOutcome {}
 
     /**
-     * No answer within the time.
+     * The read was rejected or did not succeed within the timeout.
      *
-     * @param reason a name of the service's Reason, or of {@link ClientReason}
-     * @param retryable the same request may succeed later
+     * @param reason the name of a {@link ClientReason} or of the server's {@code Reason}
+     * @param message a description for humans; its wording may change
+     * @param retryable whether the same request may succeed later
      */
     record Failed(String reason, String message, boolean retryable) implements GetOutcome {}
 

@@ -3,11 +3,11 @@ package io.kvcluster.client;
 import com.google.protobuf.ByteString;
 import java.util.List;
 
-/** The outcome of a request for a page of the keys that one member's own replica holds. */
+/** The outcome of listing one page of the keys in a single replica. */
 public sealed interface KeysOutcome {
     /**
-     * @param keys in byte order; also those whose value is deleted or expired
-     * @param last no key follows
+     * @param keys the keys in byte order, including deleted and expired ones
+     * @param last whether this is the last page
      */
     record Page(List<ByteString> keys, boolean last) implements KeysOutcome {
         public Page {
@@ -15,5 +15,6 @@ public sealed interface KeysOutcome {
         }
     }
 
+    /** The listing failed. The reason is as in {@link GetOutcome.Failed}. */
     record Failed(String reason, String message) implements KeysOutcome {}
 }

@@ -37,11 +37,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A client of one cluster. Any thread may use it; one is enough for a process. It connects by itself and waits for the cluster
- * within each operation's timeout. Failures on the way are outcomes, never exceptions.
+ * A client of one cluster. It is thread-safe, and one instance per process is usually enough. It connects in the
+ * background; an operation waits for the cluster up to its own timeout.
  *
- * <p>Futures always complete normally, on a network thread: continuations must not block, or must move to another executor. The
- * forms without future block the calling thread; an interrupt ends the wait, not the operation.
+ * <p>Keys are 1 to 4,096 bytes long, and values at most 1 MiB. Network and server errors, including violations of these
+ * limits, are returned as outcomes and never thrown. The client retries within the timeout, and applies each write at
+ * most once.
+ *
+ * <p>Futures always complete normally, usually on a network thread. Continuations must not block unless they run on
+ * another executor. Methods that do not return a future block the calling thread. An interrupt ends the wait with
+ * {@link ClientReason#INTERRUPTED} and leaves the interrupt flag set, but does not cancel the operation.
  */
 public final class KvClient implements AutoCloseable {
     private final Engine engine;
@@ -65,25 +70,29 @@ public final class KvClient implements AutoCloseable {
         discovery.start(timer);
     }
 
-    /** Returns at once; connections are made in the background. */
+    /**
+     * Creates a client and returns immediately. Connections are opened in the background. The caller must close the
+     * client.
+     */
     public static KvClient connect(KvClientConfig config) {
         NettyConnector connector = new NettyConnector(config.networkThreads(), config.sessions());
         return new KvClient(config, connector, connector, System::nanoTime);
     }
 
-    /** Over channels that have no thread of their own, so without sessions. */
+    /** Creates a client over the given channels. They have no event loop, so sessions are disabled. */
     static KvClient connect(KvClientConfig config, Function<Address, ManagedChannel> connector) {
         return new KvClient(
                 config, address -> new Connection(connector.apply(address), null), () -> {}, System::nanoTime);
     }
 
+    /** Reads a key. A key without a value yields {@link GetOutcome.NotFound}. */
     public GetOutcome get(ByteString key, RequestOptions options) {
         return await(
                 getAsync(key, options),
                 () -> new GetOutcome.Failed(ClientReason.INTERRUPTED.name(), "interrupted while waiting", true));
     }
 
-    /** As {@link #get}, and also returns when the value expires. */
+    /** Like {@link #get}, but also returns the expiry time of the value. */
     public Reading read(ByteString key, RequestOptions options) {
         return await(
                 readAsync(key, options),
@@ -91,17 +100,21 @@ public final class KvClient implements AutoCloseable {
                         new GetOutcome.Failed(ClientReason.INTERRUPTED.name(), "interrupted while waiting", true)));
     }
 
+    /** The asynchronous form of {@link #read}. */
     public CompletableFuture<Reading> readAsync(ByteString key, RequestOptions options) {
         return read(targets.ofKey(key), key, options, Reading::of, failure -> Reading.of(Messages.notRead(failure)));
     }
 
-    /** Writes a value that expires at an exact time, for example that of a {@link Reading}. The TTL of the options is not used. */
+    /**
+     * Writes a value that expires at an absolute time, for example one from a {@link Reading}. The TTL in the options
+     * is ignored.
+     */
     public CompletableFuture<WriteOutcome> putUntilAsync(
             ByteString key, ByteString value, Instant expiresAt, RequestOptions options) {
         return sendPut(key, options, epoch -> Messages.until(expiresAt, Messages.put(key, value, options, epoch)));
     }
 
-    /** As {@link #putUntilAsync}, with a condition. */
+    /** Like {@link #putUntilAsync}, but writes only if the condition is met. Always uses {@link Level#STRONG}. */
     public CompletableFuture<ConditionalOutcome> putIfUntilAsync(
             Condition condition, ByteString key, ByteString value, Instant expiresAt, RequestOptions options) {
         RequestOptions strong = options.at(Level.STRONG);
@@ -109,31 +122,44 @@ public final class KvClient implements AutoCloseable {
                 condition, key, strong, epoch -> Messages.until(expiresAt, Messages.put(key, value, strong, epoch)));
     }
 
+    /** Writes a value, with the level, causal context and TTL of the options. */
     public WriteOutcome put(ByteString key, ByteString value, RequestOptions options) {
         return await(putAsync(key, value, options), KvClient::interruptedWrite);
     }
 
+    /**
+     * Deletes a key. With the conflict policies Siblings and Custom, only the values covered by the context in the
+     * options are removed, so read the key first and pass its context to {@link RequestOptions#after}.
+     */
     public WriteOutcome delete(ByteString key, RequestOptions options) {
         return await(deleteAsync(key, options), KvClient::interruptedWrite);
     }
 
-    /** Compare-and-set: writes only if the condition holds of the key. */
+    /** Writes a value only if the condition is met (compare-and-set). Always uses {@link Level#STRONG}. */
     public ConditionalOutcome putIf(Condition condition, ByteString key, ByteString value, RequestOptions options) {
         return await(
                 putIfAsync(condition, key, value, options), () -> new ConditionalOutcome.Ended(interruptedWrite()));
     }
 
-    /** Deletes only if the condition holds of the key. */
+    /** Deletes a key only if the condition is met. Always uses {@link Level#STRONG}. */
     public ConditionalOutcome deleteIf(Condition condition, ByteString key, RequestOptions options) {
         return await(deleteIfAsync(condition, key, options), () -> new ConditionalOutcome.Ended(interruptedWrite()));
     }
 
-    /** Outcomes in the order of the items. Not a transaction: each item ends on its own. */
+    /**
+     * Runs several operations and returns their outcomes in the order of the items. A batch is not a transaction: each
+     * item succeeds or fails independently. Items with the same key run in order.
+     *
+     * <p>The level and the timeout of the options apply to the whole batch. Each item has its own context and TTL.
+     */
     public List<Outcome> batch(List<BatchItem> items, RequestOptions options) {
         return outcomes(conditionalBatch(items, options));
     }
 
-    /** As {@link #batch}, and also returns the current version of each key whose {@link BatchItem.If condition} did not hold. */
+    /**
+     * Like {@link #batch}, but also returns the current version of each key whose {@link BatchItem.If condition} was
+     * not met.
+     */
     public List<BatchOutcome> conditionalBatch(List<BatchItem> items, RequestOptions options) {
         return await(
                 conditionalBatchAsync(items, options),
@@ -146,29 +172,37 @@ public final class KvClient implements AutoCloseable {
                         .toList());
     }
 
+    /** The asynchronous form of {@link #get}. */
     public CompletableFuture<GetOutcome> getAsync(ByteString key, RequestOptions options) {
         return getAsync(targets.ofKey(key), key, options);
     }
 
-    /** Reads from this member alone, whether or not it holds the key; with level {@code local} from its disk. */
+    /**
+     * Sends a read to the member with this store ID, whether or not it is a replica of the key. With {@link
+     * Level#LOCAL}, the member reads only its own store. An unknown store ID fails with {@link
+     * ClientReason#NODE_UNREACHABLE}.
+     */
     public CompletableFuture<GetOutcome> getFromAsync(String storeId, ByteString key, RequestOptions options) {
         Optional<Attempts.Target> member = targets.member(storeId);
         return member.isEmpty()
                 ? CompletableFuture.completedFuture(new GetOutcome.Failed(
-                        ClientReason.NODE_UNREACHABLE.name(), "no member has store id " + storeId, true))
+                        ClientReason.NODE_UNREACHABLE.name(), "no member has store ID " + storeId, true))
                 : getAsync(member.get(), key, options);
     }
 
+    /** The asynchronous form of {@link #put}. */
     public CompletableFuture<WriteOutcome> putAsync(ByteString key, ByteString value, RequestOptions options) {
         return sendPut(key, options, epoch -> Messages.put(key, value, options, epoch));
     }
 
+    /** The asynchronous form of {@link #putIf}. */
     public CompletableFuture<ConditionalOutcome> putIfAsync(
             Condition condition, ByteString key, ByteString value, RequestOptions options) {
         RequestOptions strong = options.at(Level.STRONG);
         return sendPutIf(condition, key, strong, epoch -> Messages.put(key, value, strong, epoch));
     }
 
+    /** The asynchronous form of {@link #delete}. */
     public CompletableFuture<WriteOutcome> deleteAsync(ByteString key, RequestOptions options) {
         return bounded(
                 Messages::notWritten,
@@ -181,6 +215,7 @@ public final class KvClient implements AutoCloseable {
                         Messages::notWritten));
     }
 
+    /** The asynchronous form of {@link #deleteIf}. */
     public CompletableFuture<ConditionalOutcome> deleteIfAsync(
             Condition condition, ByteString key, RequestOptions options) {
         RequestOptions strong = options.at(Level.STRONG);
@@ -195,10 +230,12 @@ public final class KvClient implements AutoCloseable {
                         Messages::notWrittenIf));
     }
 
+    /** The asynchronous form of {@link #batch}. */
     public CompletableFuture<List<Outcome>> batchAsync(List<BatchItem> items, RequestOptions options) {
         return conditionalBatchAsync(items, options).thenApply(KvClient::outcomes);
     }
 
+    /** The asynchronous form of {@link #conditionalBatch}. */
     public CompletableFuture<List<BatchOutcome>> conditionalBatchAsync(List<BatchItem> items, RequestOptions options) {
         return bounded(
                 failure -> items.stream()
@@ -211,21 +248,21 @@ public final class KvClient implements AutoCloseable {
         return results.stream().map(BatchOutcome::outcome).toList();
     }
 
-    /** The newest ring that the client knows; empty before the first contact, and before the cluster has a ring. */
+    /** Returns the newest known ring, or empty if the client has not received one yet. Does not block. */
     public Optional<Ring> ring() {
         return engine.nodes().topology().ring();
     }
 
     /**
-     * Waits for a ring and for a connection to each member that the asked node holds to be up.
+     * Waits for the ring and for a connection to every member that is reported as up.
      *
-     * @return false when the time ran out; operations work all the same, by way of the seeds
+     * @return false on timeout or interrupt; operations still work through the seeds
      */
     public boolean awaitConnected(Duration timeout) {
         return awaitTopology(Topology::isConnected, timeout);
     }
 
-    /** Waits for the cluster's ring, but not for connections to its members. Empty if the time ran out. */
+    /** Waits for the ring, but not for connections to its members. Returns empty on timeout. */
     public Optional<Ring> awaitRing(Duration timeout) {
         boolean _ = awaitTopology(topology -> topology.ring().isPresent(), timeout);
         return ring();
@@ -253,25 +290,25 @@ public final class KvClient implements AutoCloseable {
         }
     }
 
-    /** Where this client reaches each member, by name; empty before the first contact. */
+    /** Returns the address that this client uses for each member, by name. Empty until the client has a ring. */
     public Map<String, Address> addresses() {
         return engine.nodes().topology().addresses(_ -> true);
     }
 
-    /** Those of {@link #addresses} to which no connection stands now. */
+    /** Returns the entries of {@link #addresses} that are currently not connected. */
     public Map<String, Address> unconnected() {
         return engine.nodes().topology().addresses(node -> !node.isReady());
     }
 
     /**
-     * A page of the keys that one member's own replica of a partition holds.
+     * Lists one page of the keys in one member's replica of a partition.
      *
-     * @param after the last key of the page before; empty for the first page
+     * @param after the last key of the previous page; empty for the first page
      */
     public KeysOutcome keys(String storeId, int partition, ByteString after, Duration timeout) {
         Optional<Attempts.Target> member = targets.member(storeId);
         if (member.isEmpty()) {
-            return new KeysOutcome.Failed(ClientReason.NODE_UNREACHABLE.name(), "no member has store id " + storeId);
+            return new KeysOutcome.Failed(ClientReason.NODE_UNREACHABLE.name(), "no member has store ID " + storeId);
         }
         return await(
                 new Attempts<>(
@@ -292,11 +329,11 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * The next keys of the whole cluster that begin with a prefix. A key whose write was acknowledged at quorum before is
-     * among them; deleted and expired ones are not.
+     * Lists one page of the cluster's keys that start with a prefix. The listing includes every key whose write was
+     * acknowledged at quorum before the call, and excludes deleted and expired keys.
      *
-     * @param after {@link KeyPage#next} of the page before, or any key; empty for the first page
-     * @param most 1..1000
+     * @param after {@link KeyPage#next} of the previous page, or any key to start after; empty for the first page
+     * @param most the maximum number of keys, 1 to 1000
      */
     public Answer<KeyPage> keys(ByteString prefix, ByteString after, int most, Duration timeout) {
         FindKeysRequest question = FindKeysRequest.newBuilder()
@@ -318,13 +355,13 @@ public final class KvClient implements AutoCloseable {
         };
     }
 
-    /** One question about the cluster to this member alone. It may be asked again within the time, so it must do no harm twice. */
+    /** Sends a request to one member. The request may be retried, so it must be idempotent. */
     <Q, R> CompletableFuture<Answer<R>> ask(
             String storeId, MethodDescriptor<Q, R> method, Q question, Duration timeout) {
         Optional<Attempts.Target> member = targets.member(storeId);
         return member.isEmpty()
                 ? CompletableFuture.completedFuture(
-                        new Answer.Failed<>(ClientReason.NODE_UNREACHABLE.name(), "no member has store id " + storeId))
+                        new Answer.Failed<>(ClientReason.NODE_UNREACHABLE.name(), "no member has store ID " + storeId))
                 : ask(member.get(), method, question, timeout);
     }
 
@@ -357,7 +394,7 @@ public final class KvClient implements AutoCloseable {
                 .start();
     }
 
-    /** The members as some node sees them now. */
+    /** Returns the members and their state, as reported by any one node. */
     public Answer<GetNodesResponse> nodes(Duration timeout) {
         return await(
                 ask(
@@ -368,21 +405,24 @@ public final class KvClient implements AutoCloseable {
                 KvClient::interrupted);
     }
 
-    /** Where a key lives, as some node sees it now. */
+    /** Returns the partition and the replicas of a key, as reported by any one node. */
     public Answer<GetMappingResponse> mapping(ByteString key, Duration timeout) {
         GetMappingRequest question = GetMappingRequest.newBuilder().setKey(key).build();
         return await(
                 ask(targets.any(), ClusterServiceGrpc.getGetMappingMethod(), question, timeout), KvClient::interrupted);
     }
 
-    /** An answer about the cluster itself. */
+    /** The result of a cluster query: a value, or a failure with a reason as in {@link GetOutcome.Failed}. */
     public sealed interface Answer<T> {
         record Got<T>(T value) implements Answer<T> {}
 
         record Failed<T>(String reason, String message) implements Answer<T> {}
     }
 
-    /** Operations in flight end Unknown, or not applied when they had not left. */
+    /**
+     * Closes all connections and stops the client's threads. Writes in flight complete as {@link WriteOutcome.Unknown},
+     * or as {@link WriteOutcome.NotApplied} if they had not been sent.
+     */
     @Override
     public void close() {
         engine.timer().shutdownNow();
@@ -390,7 +430,7 @@ public final class KvClient implements AutoCloseable {
         try {
             network.close();
         } catch (Exception e) {
-            throw new IllegalStateException("network threads did not end", e);
+            throw new IllegalStateException("failed to stop the network threads", e);
         }
     }
 
@@ -505,7 +545,7 @@ public final class KvClient implements AutoCloseable {
             Thread.currentThread().interrupt();
             return interrupted.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("an operation failed in the client itself", e.getCause());
+            throw new IllegalStateException("internal error in the client", e.getCause());
         }
     }
 }

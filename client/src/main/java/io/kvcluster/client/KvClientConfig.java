@@ -4,15 +4,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a client reaches its cluster.
+ * The configuration of a {@link KvClient}. Start with {@link #of}. The constructors and the {@code with} methods throw
+ * {@link IllegalArgumentException} for a value that is out of range.
  *
- * @param seeds asked first, and whenever the nodes' own addresses are not reachable from here; 1..32
- * @param nodePort of the nodes' client service, where their address names none
- * @param channelsPerNode connections to each node, 1..16; one carries about 10,000 operations a second
- * @param networkThreads 1..64; they also run the continuations of futures, which must not block
- * @param maxInFlight operations without outcome, 1..1,000,000; more are refused with CLIENT_OVERLOADED
- * @param sessions operations travel over one long call for each connection, which costs less CPU. Without: a call for each
- * @param forwards where nodes are reached that are not reached at their own addresses, by their names
+ * @param seeds 1 to 32 addresses, used for discovery and whenever the nodes' advertised addresses are unreachable
+ * @param nodePort the gRPC port of nodes whose advertised address has none, 1 to 65535
+ * @param channelsPerNode connections per node, 1 to 16; each carries about 10,000 operations per second
+ * @param networkThreads I/O threads, 1 to 64; they also run the continuations of futures, which must not block
+ * @param maxInFlight the maximum number of pending operations, 1 to 1,000,000; further operations fail with {@link
+ *     ClientReason#CLIENT_OVERLOADED}
+ * @param sessions whether to multiplex operations over one streaming RPC per connection, which uses less CPU than one
+ *     RPC per operation
+ * @param forwards addresses to use instead of the advertised ones, by node name
  */
 public record KvClientConfig(
         List<Address> seeds,
@@ -36,7 +39,7 @@ public record KvClientConfig(
         check("maxInFlight", maxInFlight, 1, 1_000_000);
     }
 
-    /** Every node at the address that it gives itself. */
+    /** Creates a configuration without forwards. */
     public KvClientConfig(
             List<Address> seeds,
             int nodePort,
@@ -47,38 +50,53 @@ public record KvClientConfig(
         this(seeds, nodePort, channelsPerNode, networkThreads, maxInFlight, sessions, Map.of());
     }
 
-    /** One channel a node with a session, 10,000 in flight, and network threads that suit this process. */
+    /**
+     * Returns the default configuration: port 50051, one connection per node, sessions enabled and at most 10,000
+     * operations in flight. It uses one network thread with up to two CPUs, and two threads otherwise.
+     */
     public static KvClientConfig of(Address... seeds) {
         int threads = networkThreads(Runtime.getRuntime().availableProcessors());
         return new KvClientConfig(List.of(seeds), DEFAULT_PORT, 1, threads, 10_000, true);
     }
 
-    /** One thread sends more operations in each message than two, and is woken for fewer. With more processors it might become the limit. */
+    /**
+     * A single thread batches more operations per message and wakes up less often than two, but could become the
+     * bottleneck with more CPUs.
+     */
     static int networkThreads(int processors) {
         return processors <= 2 ? 1 : 2;
     }
 
+    /** Returns a copy with this default gRPC port, 1 to 65535. */
     public KvClientConfig withNodePort(int port) {
         return new KvClientConfig(seeds, port, channelsPerNode, networkThreads, maxInFlight, sessions, forwards);
     }
 
+    /** Returns a copy with this number of connections per node, 1 to 16. */
     public KvClientConfig withChannelsPerNode(int channels) {
         return new KvClientConfig(seeds, nodePort, channels, networkThreads, maxInFlight, sessions, forwards);
     }
 
+    /** Returns a copy with this number of network threads, 1 to 64. */
     public KvClientConfig withNetworkThreads(int threads) {
         return new KvClientConfig(seeds, nodePort, channelsPerNode, threads, maxInFlight, sessions, forwards);
     }
 
+    /** Returns a copy with this limit on pending operations, 1 to 1,000,000. */
     public KvClientConfig withMaxInFlight(int operations) {
         return new KvClientConfig(seeds, nodePort, channelsPerNode, networkThreads, operations, sessions, forwards);
     }
 
+    /** Returns a copy with sessions disabled, so that each operation uses its own RPC. */
     public KvClientConfig withoutSessions() {
         return new KvClientConfig(seeds, nodePort, channelsPerNode, networkThreads, maxInFlight, false, forwards);
     }
 
-    /** @param addresses by the nodes' names, for example of port forwards into a cluster whose addresses mean nothing here */
+    /**
+     * Returns a copy that overrides the nodes' advertised addresses, for example with forwarded ports.
+     *
+     * @param addresses the address to use for each node, by node name
+     */
     public KvClientConfig withForwards(Map<String, Address> addresses) {
         return new KvClientConfig(seeds, nodePort, channelsPerNode, networkThreads, maxInFlight, sessions, addresses);
     }

@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** One channel of a node with the session on it, which is begun when it is first of use. Any thread. */
+/** One channel to a node and its lazily opened session. Thread-safe. */
 final class Lane {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** A server without sessions may be replaced by a newer one. */
+    /** The retry delay for a server that does not support sessions. The server may be upgraded later. */
     private static final long UNKNOWN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Connection connection;
@@ -29,7 +29,7 @@ final class Lane {
         return connection.channel();
     }
 
-    /** A session that takes requests now; null: there is none, send them one by one. */
+    /** Returns the open session, or null if the request must use a unary call. Starts a session if there is none. */
     @Nullable Session session(Node node) {
         Session now = session.get();
         if (now != null && now.isOpen()) {
@@ -48,7 +48,7 @@ final class Lane {
         return null;
     }
 
-    /** Operations in flight may finish; no others are sent. */
+    /** Shuts down gracefully: operations in flight may finish, but no new ones are sent. */
     void retire() {
         Session now = session.get();
         if (now != null) {
@@ -57,7 +57,7 @@ final class Lane {
         channel().shutdown();
     }
 
-    /** The session is over. */
+    /** Called when a session has closed. Delays the next session. */
     void ended(Session over, boolean unknownToServer) {
         notBefore = nanoTime.getAsLong() + (unknownToServer ? UNKNOWN_PAUSE_NANOS : PAUSE_NANOS);
         session.compareAndSet(over, null);

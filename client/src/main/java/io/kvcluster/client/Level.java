@@ -5,18 +5,21 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The consistency of an operation: the number of replicas that it waits for. */
+/** The consistency level of an operation, which determines the replicas that must respond. */
 public enum Level {
-    /** The default of the cluster's resource. */
+    /** The default level configured in the KvCluster resource. */
     DEFAULT(Consistency.CONSISTENCY_UNSPECIFIED),
-    /** One particular disk: that of the node that is asked. */
+    /** Only the store of the node that receives the request. */
     LOCAL(Consistency.LOCAL),
+    /** Any one replica. */
     ONE(Consistency.ONE),
-    /** The quorums that the cluster's resource configures. */
+    /** The read and write quorums configured in the KvCluster resource. */
     EVENTUAL(Consistency.EVENTUAL),
-    /** A majority; linearizable. */
+    /** A majority of the replicas. Linearizable. */
     QUORUM(Consistency.QUORUM),
+    /** Every replica. */
     ALL(Consistency.ALL),
+    /** The partition's Raft group. Linearizable, and used by all conditional writes. */
     STRONG(Consistency.STRONG);
 
     private final Consistency wire;
@@ -25,7 +28,11 @@ public enum Level {
         this.wire = wire;
     }
 
-    /** @throws IllegalArgumentException listing the names */
+    /**
+     * Parses a level name, ignoring case.
+     *
+     * @throws IllegalArgumentException if the name is unknown
+     */
     public static Level parse(String name) {
         return Arrays.stream(values())
                 .filter(level -> level.label().equals(name.toLowerCase(Locale.ROOT)))
@@ -34,6 +41,7 @@ public enum Level {
                         + Arrays.stream(values()).map(Level::label).collect(Collectors.joining(", "))));
     }
 
+    /** Returns the lower-case name that the CLI and the HTTP API use. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -10,13 +10,16 @@ import io.kvcluster.proto.kv.RelayServiceGrpc;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** One member of the ring. While there is no connection to it, another node relays the request, which must be idempotent. */
+/**
+ * Targets one member of the ring. While the client has no connection to it, another node relays the request, which must
+ * therefore be idempotent.
+ */
 final class MemberTarget implements Attempts.Target {
     private final Nodes nodes;
     private final String storeId;
     private final Node initial;
 
-    /** @param initial the member's node when the request began; it is used if the member leaves the ring meanwhile */
+    /** @param initial the member's node when the request started; used if the member is removed from the ring */
     MemberTarget(Nodes nodes, String storeId, Node initial) {
         this.nodes = nodes;
         this.storeId = storeId;
@@ -82,7 +85,7 @@ final class MemberTarget implements Attempts.Target {
         return failure.reason().equals(Reason.PEER_LOST.name())
                 ? new CallFailure(
                         ClientReason.NODE_UNREACHABLE.name(),
-                        "cannot reach " + member + ", nor through " + relay + ": " + failure.message(),
+                        "cannot reach " + member + " directly or through " + relay + ": " + failure.message(),
                         true,
                         true,
                         true)

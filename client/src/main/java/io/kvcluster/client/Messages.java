@@ -119,7 +119,7 @@ final class Messages {
         return operation.build();
     }
 
-    /** The version that the key has to have, 0 for no value; empty when any will do. */
+    /** Returns the required version (0 for no value), or empty if any value satisfies the condition. */
     private static OptionalLong expected(Condition condition) {
         return switch (condition) {
             case Condition.Version(long version) -> OptionalLong.of(version);

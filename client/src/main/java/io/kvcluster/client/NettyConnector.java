@@ -19,17 +19,20 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Makes channels over TCP that share a few threads and never retry by themselves. */
+/** Creates TCP channels that share a few event loops and have gRPC's own retries disabled. */
 final class NettyConnector implements Function<Address, Connection>, AutoCloseable {
-    private static final int MOST_MESSAGE_BYTES = 64 << 20; // 32 siblings of 1 MiB, and room
+    private static final int MOST_MESSAGE_BYTES = 64 << 20; // 32 siblings of 1 MiB, plus headroom
 
     /**
-     * A firewall, a NAT or a load balancer may forget a connection without a word to either side. This long after the last sign
-     * of the server it is asked for one. Servers permit each 5 s; gRPC makes 10 s of anything shorter.
+     * The idle time before a keepalive ping. Firewalls, NATs and load balancers can drop a connection silently. Servers
+     * permit a ping every 5 s, but gRPC enforces a minimum of 10 s.
      */
     private static final Duration ASK_AFTER = Duration.ofSeconds(10);
 
-    /** Without an answer the connection is given up. A server that is merely slow answers much sooner: no request waits there. */
+    /**
+     * The connection is closed if a ping is not acknowledged within this time. Pings do not queue behind requests, so
+     * even a slow server responds much sooner.
+     */
     private static final Duration GIVE_UP_AFTER = Duration.ofSeconds(5);
 
     private final boolean sessions;
@@ -63,12 +66,12 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
         return new Connection(channel, sessions ? turns : null);
     }
 
-    /** Brackets of an IPv6 address must be escaped in a target. */
+    /** Builds a gRPC target URI, escaping the brackets of an IPv6 address. */
     static String target(Address address) {
         try {
             return new URI("dns", "", "/" + address, null).toASCIIString();
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("address '" + address + "' is no name and no IP address", e);
+            throw new IllegalArgumentException("address '" + address + "' is not a valid host name or IP address", e);
         }
     }
 

@@ -11,10 +11,14 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * One address and the connections to it. A node becomes suspect by a failure that points at it, or by silence while requests wait,
- * and is trusted again after it has served a probe: so a paused process costs a client one short stall, not one for each request. A
- * node that is trusted again gets one request at a time at first, and room for one more with each that it serves: a process that
- * has just started is slow, and would hold up all requests. Any thread.
+ * A server address, its connections and its health. Thread-safe.
+ *
+ * <p>A node becomes suspect after a failure attributed to it, or if it stays silent while requests are pending. It is
+ * trusted again after a successful probe. A paused process therefore stalls the client once instead of once per
+ * request.
+ *
+ * <p>A recovered node goes through slow start: it gets one request at a time, and each response raises the limit by
+ * one. A process that has just started is slow and would otherwise delay all requests.
  */
 final class Node {
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -28,7 +32,7 @@ final class Node {
     private final LongSupplier nanoTime;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger waiting = new AtomicInteger();
-    /** Requests of keys since it was trusted again, up to {@link #PROVEN}: from then on there is no limit. */
+    /** Key requests served since the node recovered. Slow start ends at {@link #PROVEN}. */
     private final AtomicInteger served = new AtomicInteger(PROVEN);
 
     private final AtomicBoolean probing = new AtomicBoolean();
@@ -58,9 +62,9 @@ final class Node {
     }
 
     /**
-     * One request, over the session if there is one that takes it.
+     * Sends one request, over the session if possible and as a unary call otherwise.
      *
-     * @param then called exactly once, on a network thread or on the caller's
+     * @param then called exactly once, on a network thread or on the calling thread
      */
     <Q, R> void send(MethodDescriptor<Q, R> method, Q request, long timeoutNanos, Consumer<UnaryCall.Answer<R>> then) {
         send(method, request, timeoutNanos, "", then);
@@ -80,12 +84,15 @@ final class Node {
         }
     }
 
-    /** Connected and trusted, and has room. */
+    /** Returns whether the node is connected, trusted, responsive and below its slow-start limit. */
     boolean isGood() {
         return isReady() && !suspect && !isSilent() && hasRoom();
     }
 
-    /** Others say that it leads: no matter what it did before, there is nobody else to ask. */
+    /**
+     * Returns whether the node can be used as a leader. Suspicion and slow start are ignored, because no other node can
+     * take the request.
+     */
     boolean canLead() {
         return isReady() && !isSilent();
     }
@@ -95,29 +102,33 @@ final class Node {
         return proven >= PROVEN || waiting.get() <= proven;
     }
 
-    /** A connection stands, as far as this side knows. */
+    /** Returns whether the first channel is connected. */
     boolean isReady() {
         return lanes.getFirst().channel().getState(false) == ConnectivityState.READY;
     }
 
-    /** There has been no connection for longer than a failover takes, or never. */
+    /** Returns whether the node was never connected, or has been disconnected for longer than a failover takes. */
     boolean isUnreachable() {
         return !isReady() && nanoTime.getAsLong() - unreachableFrom >= 0;
     }
 
-    /** Others are preferred until it serves a probe. */
+    /** Marks the node as suspect. Other nodes are preferred until a probe succeeds. */
     void distrust() {
         suspect = true;
     }
 
-    /** A request is about to leave. */
+    /** Must be called before each request is sent. */
     void asked() {
         if (waiting.getAndIncrement() == 0) {
             lastSign = nanoTime.getAsLong();
         }
     }
 
-    /** @param byNode the node itself said something; false when the attempt ended without a word from it */
+    /**
+     * Must be called when a request completes.
+     *
+     * @param byNode whether the node responded
+     */
     void ended(boolean byNode) {
         waiting.getAndDecrement();
         if (byNode) {
@@ -126,8 +137,8 @@ final class Node {
     }
 
     /**
-     * The node answered a request for keys, maybe by a refusal. Answers about the ring do not count: they say little about its
-     * speed.
+     * Advances slow start after a response to a key request, including a rejection. Discovery responses do not count,
+     * because they say little about the node's speed.
      */
     void served() {
         if (served.get() < PROVEN) {
@@ -135,7 +146,7 @@ final class Node {
         }
     }
 
-    /** Whether a probe is due; the caller then sends one and calls {@link #probed}. */
+    /** Returns whether a probe is due. If so, the caller must send one and then call {@link #probed}. */
     boolean beginProbe() {
         suspect |= isSilent();
         return suspect && isReady() && probing.compareAndSet(false, true);
@@ -153,7 +164,7 @@ final class Node {
         return waiting.get() > 0 && nanoTime.getAsLong() - lastSign > SILENCE_NANOS;
     }
 
-    /** Connects idle connections, and cuts short the pause of failed ones: each second at first, then ever rarer. */
+    /** Connects idle channels and resets the backoff of failed ones, at intervals that grow from 1 s to 15 s. */
     void nudge() {
         long now = nanoTime.getAsLong();
         boolean due = now - nudgeAt >= 0;
@@ -172,13 +183,13 @@ final class Node {
         }
     }
 
-    /** There is a reason to think that it is back. */
+    /** Resets the reconnect interval, because the node is probably available again. */
     void nudgeSoon() {
         nudgeDelay = MIN_NUDGE_NANOS;
         nudgeAt = nanoTime.getAsLong();
     }
 
-    /** Operations in flight may finish. */
+    /** Shuts down gracefully: operations in flight may finish. */
     void retire() {
         lanes.forEach(Lane::retire);
     }
@@ -187,7 +198,7 @@ final class Node {
         lanes.forEach(lane -> lane.channel().shutdownNow());
     }
 
-    /** After {@link #close}: until its connections are gone, or the time is over. */
+    /** Waits after {@link #close} for the channels to terminate, up to the given time for each. */
     void awaitClosed(long nanos) throws InterruptedException {
         for (Lane lane : lanes) {
             boolean _ = lane.channel().awaitTermination(nanos, TimeUnit.NANOSECONDS);

@@ -22,10 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes that can be asked, and which of them for a key. A request goes only over a connection that stands, as long
- * as there is any: first to the key's replicas, primary first, then to other members, then to seeds. So a node whose own
- * address cannot be reached from here costs nothing, it is just never chosen. Any thread may choose; only
- * {@link Discovery} changes the topology.
+ * The known nodes and the routing of requests to them.
+ *
+ * <p>As long as any node is connected, requests go only to connected nodes: the key's replicas (primary first), then
+ * other members, then seeds. A node whose advertised address is unreachable is therefore never chosen and causes no
+ * delay.
+ *
+ * <p>Thread-safe. Only {@link Discovery} changes the topology.
  */
 final class Nodes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Nodes.class);
@@ -40,7 +43,9 @@ final class Nodes implements AutoCloseable {
     private final Map<Address, Node> byAddress = new ConcurrentHashMap<>();
     private final AtomicReference<Topology> topology = new AtomicReference<>(Topology.UNKNOWN);
     private final AtomicInteger nextSeed = new AtomicInteger();
-    /** By partition, where a refusal named it: with a single leader that is not always the first replica. */
+    /**
+     * Leaders learned from redirects, by partition. In single-leader mode, the leader is not always the first replica.
+     */
     private final Map<Integer, Node> leaders = new ConcurrentHashMap<>();
 
     private volatile long forwardUntil;
@@ -62,15 +67,15 @@ final class Nodes implements AutoCloseable {
         return seeds;
     }
 
-    /** All that are known, seeds included. */
+    /** Returns all known nodes, including the seeds. */
     Collection<Node> all() {
         return byAddress.values();
     }
 
     /**
-     * The node to ask next about a key.
+     * Chooses the node for the next attempt on a key.
      *
-     * @param tried nodes that have failed this operation: taken again only when nothing else is left
+     * @param tried nodes on which this operation has failed; chosen only as a last resort
      */
     Node choose(byte[] key, Set<Node> tried) {
         Topology known = topology.get();
@@ -92,9 +97,9 @@ final class Nodes implements AutoCloseable {
     }
 
     /**
-     * A node refused to write the key, and named the leader of its partition, which is asked first from now on.
+     * Records the leader that a redirect named for the key's partition. Later requests try it first.
      *
-     * @return whether it can be asked now
+     * @return whether the leader is currently usable
      */
     boolean leads(byte[] key, String name) {
         Topology known = topology.get();
@@ -109,12 +114,15 @@ final class Nodes implements AutoCloseable {
         return leader.canLead();
     }
 
-    /** Whether writes ask followers to forward them. They do for a while after a follower named a leader to which there is no connection. */
+    /**
+     * Returns whether writes should request forwarding by followers. This is enabled for 5 s after a redirect to an
+     * unreachable leader.
+     */
     boolean forwardsToLeader() {
         return forwardUntil - nanoTime.getAsLong() > 0;
     }
 
-    /** Any node: a good one that was not tried yet, else a connected one, else a seed. */
+    /** Chooses a healthy node that has not been tried, otherwise any connected node, otherwise a seed. */
     Node chooseAny(Set<Node> tried) {
         List<Node> ready = new ArrayList<>();
         for (Node node : known()) {
@@ -129,14 +137,15 @@ final class Nodes implements AutoCloseable {
         return ready.isEmpty() ? seeds.get(turn % seeds.size()) : ready.get(turn % ready.size());
     }
 
-    /** The member of that name or store id. */
+    /** Returns the node of the member with this store ID. */
     Optional<Node> member(String storeId) {
         return Optional.ofNullable(topology.get().nodesByStore().get(storeId));
     }
 
     /**
-     * Takes a ring and the nodes' present addresses; older rings are ignored. A node's own name for itself may hold only inside the
-     * cluster, so the asked node keeps an address that another node gave.
+     * Installs a ring and the members' current addresses, unless the ring is older than the current one. The responding
+     * node keeps its previously known address, because the address that it reports for itself may be valid only inside
+     * the cluster.
      */
     void adopt(Ring ring, List<NodeView> views, String asked) {
         Topology before = topology.get();
@@ -175,7 +184,7 @@ final class Nodes implements AutoCloseable {
         retireAllBut(byStore.values());
     }
 
-    /** The nodes' present addresses without a ring (the asked node has none yet, or one this client cannot read). */
+    /** Updates only the member states, if the responding node has no ring or one that this client cannot parse. */
     void adopt(List<NodeView> views) {
         Topology before = topology.get();
         topology.set(new Topology(before.ring(), before.nodesByStore(), views));
@@ -185,7 +194,7 @@ final class Nodes implements AutoCloseable {
         try {
             return Optional.of(Address.parse(address, config.nodePort()));
         } catch (IllegalArgumentException e) {
-            LOG.warn("a member is never asked: {}", e.getMessage());
+            LOG.warn("ignoring a member with an invalid address: {}", e.getMessage());
             return Optional.empty();
         }
     }
@@ -200,7 +209,7 @@ final class Nodes implements AutoCloseable {
     private Node node(Address address) {
         Node node = byAddress.computeIfAbsent(address, this::connect);
         if (closed) {
-            node.close(); // a refresh may end after the client was closed
+            node.close(); // A refresh may finish after the client was closed.
         }
         return node;
     }

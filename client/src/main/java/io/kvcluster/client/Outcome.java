@@ -1,4 +1,4 @@
 package io.kvcluster.client;
 
-/** How an operation ended. */
+/** The result of a read or a write. */
 public sealed interface Outcome permits GetOutcome, WriteOutcome {}

@@ -4,14 +4,14 @@ import io.kvcluster.proto.kv.SessionAnswer;
 import io.kvcluster.proto.kv.SessionRequest;
 import java.util.function.Consumer;
 
-/** One request of a session, from its queue to its end. */
+/** A session request that is queued or awaiting its response. */
 final class PendingRequest {
     final SessionRequest.Builder request;
     final SessionAnswer.OutcomeCase expected;
     final long deadline;
     private final Consumer<UnaryCall.Answer<Object>> then;
 
-    /** @param deadline in nanoseconds of the client's clock */
+    /** @param deadline in nanoseconds on the client's monotonic clock */
     PendingRequest(
             SessionRequest.Builder request,
             SessionAnswer.OutcomeCase expected,

@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a session that wait for their answers, by id: slot in the lower half, a growing number in the upper, so that a
- * late answer finds a slot whose number has changed. The table grows with the number of requests, which the client bounds. One
- * thread.
+ * The requests of a session that await a response, indexed by ID. The lower 32 bits of an ID are the slot, and the
+ * upper 32 bits are a sequence number, so a late response does not match a reused slot. The table grows with the number
+ * of requests, which the client limits. Not thread-safe.
  */
 final class PendingRequests {
     private @Nullable PendingRequest[] slots = new @Nullable PendingRequest[64];
@@ -20,7 +20,7 @@ final class PendingRequests {
     private int highest;
     private int number;
 
-    /** Its id, never 0. */
+    /** Adds a request and returns its ID, which is never 0. */
     long add(PendingRequest request) {
         int slot = freeCount > 0 ? free[--freeCount] : newSlot();
         number = number == Integer.MAX_VALUE ? 1 : number + 1;
@@ -67,7 +67,7 @@ final class PendingRequests {
         removeIf(request -> true, each);
     }
 
-    /** Takes all matching requests out first, then ends them: their callers may send new requests. */
+    /** Removes all matching requests before invoking any callback, because callbacks may add requests. */
     private void removeIf(Predicate<PendingRequest> which, Consumer<PendingRequest> each) {
         List<PendingRequest> taken = new ArrayList<>();
         for (int slot = 0; slot < highest; slot++) {

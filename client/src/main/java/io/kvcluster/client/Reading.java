@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of {@link KvClient#read}: an outcome with the expiry of its values, by the cluster's clock. Nodes of earlier releases report no expiry.
+ * The result of {@link KvClient#read}: an outcome and the expiry times of its values, by the cluster's clock. Nodes of
+ * earlier releases report no expiry.
  *
- * @param expiresAt of the value; empty if it never expires or was not found
- * @param siblingsExpireAt one element for each of {@link GetOutcome.Found#siblings}, in the same order
+ * @param expiresAt the expiry of the value; empty if it never expires or was not found
+ * @param siblingsExpireAt the expiry of each of {@link GetOutcome.Found#siblings}, in the same order
  */
 public record Reading(GetOutcome outcome, Optional<Instant> expiresAt, List<Optional<Instant>> siblingsExpireAt) {
     public Reading {

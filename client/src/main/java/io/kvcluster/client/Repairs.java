@@ -8,22 +8,25 @@ import io.kvcluster.proto.repair.RepairServiceGrpc;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Repair of the replicas of each member, begun and looked at. The futures never fail. */
+/**
+ * Starts and inspects anti-entropy repair on individual members. Thread-safe. The futures never complete exceptionally.
+ */
 public final class Repairs {
     private final KvClient client;
     private final Duration timeout;
 
-    /** @param timeout of one question */
+    /** @param timeout the timeout of each request, including retries */
     public Repairs(KvClient client, Duration timeout) {
         this.client = client;
         this.timeout = timeout;
     }
 
-    /** A repair that is under way already goes on. */
+    /** Sends a repair request to the member with this store ID. A repair that is already running continues. */
     public CompletableFuture<KvClient.Answer<RepairResponse>> start(String storeId, RepairRequest request) {
         return client.ask(storeId, RepairServiceGrpc.getStartRepairMethod(), request, timeout);
     }
 
+    /** Returns a member's repair status, optionally with details for each partition. */
     public CompletableFuture<KvClient.Answer<GetRepairResponse>> look(String storeId, boolean withPartitions) {
         return client.ask(
                 storeId,

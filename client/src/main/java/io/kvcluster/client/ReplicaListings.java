@@ -13,8 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Requests pages from individual replicas, for exports. A page from another store than the requested one is reported as a failure, because a
- * replacement pod may have taken over a member's address. The futures never complete exceptionally.
+ * Requests pages of keys from individual replicas, for exports. A page from a store other than the requested one is
+ * reported as a failure, because a replacement pod may have taken over a member's address. Thread-safe. The futures
+ * never complete exceptionally.
  */
 public final class ReplicaListings {
     private final KvClient client;
@@ -42,13 +43,20 @@ public final class ReplicaListings {
                 .toList();
     }
 
-    /** Asks a store at its own address. Earlier releases do not identify themselves in the response. */
+    /**
+     * Requests a page at the store's advertised address. Responses of earlier releases have no store ID and are
+     * accepted.
+     */
     public CompletableFuture<Answer<ListKeysResponse>> page(String storeId, ListKeysRequest request, Duration timeout) {
         return client.ask(storeId, KvServiceGrpc.getListKeysMethod(), request, timeout)
                 .thenApply(answer -> verified(answer, storeId, true));
     }
 
-    /** Asks a store through a configured address, such as a Service or a forwarded port. */
+    /**
+     * Requests a page through a seed address, such as a Service or a forwarded port.
+     *
+     * @param seed an index into {@link KvClientConfig#seeds}
+     */
     public CompletableFuture<Answer<ListKeysResponse>> pageThroughSeed(
             int seed, String storeId, ListKeysRequest request, Duration timeout) {
         return client.askSeed(seed, KvServiceGrpc.getListKeysMethod(), request, timeout)

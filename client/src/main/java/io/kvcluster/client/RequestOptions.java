@@ -5,18 +5,20 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * How one operation is to be done.
+ * The options of one operation. Start with {@link #DEFAULT}. The constructor and the copy methods throw {@link
+ * IllegalArgumentException} for a duration that is out of range.
  *
- * @param timeout until its outcome, retries included; 1 ms to 1 hour
- * @param ttl of a put: after it the key counts as deleted; zero for never, at most ten years, and in whole milliseconds
- * @param context causal context of an earlier answer for the same key, or empty
+ * @param level the consistency level
+ * @param timeout the time limit including retries, from 1 ms to 1 hour
+ * @param context the causal context of an earlier response for the same key, or empty
+ * @param ttl the time to live of a put, from 1 ms to 3650 days and truncated to milliseconds, or zero for no expiry
  */
 public record RequestOptions(Level level, Duration timeout, ByteString context, Duration ttl) {
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
     private static final Duration MAX_TTL = Duration.ofDays(3650);
 
-    /** The cluster's default level, 5 s, no context. */
+    /** The cluster's default level, a timeout of 5 s, no context and no TTL. */
     public static final RequestOptions DEFAULT =
             new RequestOptions(Level.DEFAULT, Duration.ofSeconds(5), ByteString.EMPTY, Duration.ZERO);
 
@@ -29,7 +31,11 @@ public record RequestOptions(Level level, Duration timeout, ByteString context, 
         ttlMillis(ttl);
     }
 
-    /** A life time as the wire has it. @throws IllegalArgumentException unless it is 0, or 1 ms to ten years */
+    /**
+     * Validates a TTL and converts it to milliseconds.
+     *
+     * @throws IllegalArgumentException unless it is zero or between 1 ms and 3650 days
+     */
     static long ttlMillis(Duration ttl) {
         if (ttl.isNegative() || ttl.compareTo(MAX_TTL) > 0 || (!ttl.isZero() && ttl.toMillis() == 0)) {
             throw new IllegalArgumentException(
@@ -38,18 +44,22 @@ public record RequestOptions(Level level, Duration timeout, ByteString context, 
         return ttl.toMillis();
     }
 
+    /** Returns a copy with this consistency level. */
     public RequestOptions at(Level newLevel) {
         return new RequestOptions(newLevel, timeout, context, ttl);
     }
 
+    /** Returns a copy with this timeout, from 1 ms to 1 hour. */
     public RequestOptions within(Duration newTimeout) {
         return new RequestOptions(level, newTimeout, context, ttl);
     }
 
+    /** Returns a copy with this causal context, taken from an earlier response for the same key. */
     public RequestOptions after(ByteString newContext) {
         return new RequestOptions(level, timeout, newContext, ttl);
     }
 
+    /** Returns a copy with this time to live, from 1 ms to 3650 days, or zero for no expiry. */
     public RequestOptions lasting(Duration newTtl) {
         return new RequestOptions(level, timeout, context, newTtl);
     }

@@ -1,10 +1,10 @@
 package io.kvcluster.client;
 
 /**
- * How an answer came about.
+ * Describes how a request was served.
  *
- * @param node name of the node that coordinated
- * @param level the level used, also when the request named none
- * @param replicas how many had answered or acknowledged
+ * @param node the name of the coordinating node
+ * @param level the effective level, also if the request used {@link Level#DEFAULT}
+ * @param replicas the number of replicas that had responded or acknowledged
  */
 public record ServedBy(String node, Level level, int replicas) {}

@@ -23,14 +23,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * One long call to a node that carries many operations: all requests of one turn of the network thread leave in one message.
- * Requests come from any thread, all other work happens on the network thread. As with calls of their own, each request knows
- * whether it may have been applied: until it was handed to the connection it certainly was not, and a call is handed nothing before
- * the server has opened it.
+ * A streaming RPC that multiplexes operations to one node. Requests queued during one event-loop iteration are sent in
+ * one message. Any thread may submit requests; all other work runs on the event loop.
+ *
+ * <p>As with unary calls, each failure states whether the request may have been applied. A request that is still queued
+ * is known not to be applied, and nothing is sent before the server has accepted the stream.
  */
 final class Session extends ClientCall.Listener<SessionAnswers> {
     private static final int MESSAGE_BYTES = 256 << 10;
-    /** A larger request goes alone: the server refuses what is over its limits, and that must not end the session. */
+    /** Larger requests use a unary call, so that an oversized request cannot terminate the session. */
     private static final int MOST_REQUEST_BYTES = 1 << 20;
 
     private static final long EXPIRE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -50,7 +51,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     private final AtomicBoolean awake = new AtomicBoolean();
     private volatile State state = State.OPENING;
 
-    // On the network thread.
+    // Confined to the event loop.
     private final PendingRequests pending = new PendingRequests();
     private final ClientCall<SessionRequests, SessionAnswers> call;
     private boolean expiring;
@@ -74,11 +75,11 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         return state == State.OPEN;
     }
 
-    /** Takes no more requests; those under way are answered before the call ends. Any thread. */
+    /** Stops accepting requests. The stream closes after the pending requests have completed. Thread-safe. */
     void end() {
         boolean _ = onNetworkThread(() -> {
             switch (state) {
-                case OPENING -> call.cancel("not wanted any longer", null);
+                case OPENING -> call.cancel("the session is no longer needed", null);
                 case OPEN -> halfClose();
                 case ENDING, ENDED -> {}
             }
@@ -86,10 +87,10 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     }
 
     /**
-     * Any thread.
+     * Queues a request. Thread-safe.
      *
-     * @param then called exactly once, on the network thread, when this returns true
-     * @return false when it is not for a session, or this one takes none now: then nothing was done
+     * @param then called exactly once on the event loop if this method returns true
+     * @return false, without side effects, if the session is not open or does not support the request
      */
     <R> boolean offer(Object request, long timeoutNanos, String traceparent, Consumer<UnaryCall.Answer<R>> then) {
         if (!isOpen()
@@ -125,7 +126,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         return true;
     }
 
-    /** The response is of type R because its case is the expected one. */
+    /** The cast is safe because a response is delivered only if its case is the expected one. */
     @SuppressWarnings("unchecked")
     private static <R> Consumer<UnaryCall.Answer<Object>> untyped(Consumer<UnaryCall.Answer<R>> then) {
         return (Consumer<UnaryCall.Answer<Object>>) (Consumer<?>) then;
@@ -134,7 +135,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     private void wake() {
         if (!awake.get() && awake.compareAndSet(false, true) && !onNetworkThread(this::flush)) {
             state = State.ENDED;
-            flush(); // the client is closed and its threads are gone: nothing else empties the queue
+            flush(); // The client is closed and its event loops have stopped, so this thread must drain the queue.
         }
     }
 
@@ -147,7 +148,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         }
     }
 
-    // --- on the network thread: sending -----------------------------------------------------------------------------
+    // Sending, on the event loop.
 
     private void flush() {
         do {
@@ -158,7 +159,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
                     call.sendMessage(nextMessage());
                 } else {
                     expireLater();
-                    return; // stays awake: onReady or onClose comes back here
+                    return; // The flag stays set: onReady or onClose calls this method again.
                 }
             }
             awake.set(false);
@@ -199,7 +200,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         }
     }
 
-    /** Ends requests whose deadline is over; runs again as long as any request waits. */
+    /** Schedules the expiry of overdue requests, and repeats it while any request is pending. */
     private void expireLater() {
         if (!expiring) {
             expiring = true;
@@ -229,13 +230,13 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     private CallFailure tooLate(boolean sent) {
         return CallFailure.of(
-                Status.DEADLINE_EXCEEDED.withDescription("not within the time given"),
+                Status.DEADLINE_EXCEEDED.withDescription("the request timed out"),
                 new Metadata(),
                 sent,
                 node.toString());
     }
 
-    // --- on the network thread: hearing -----------------------------------------------------------------------------
+    // Receiving, on the event loop.
 
     @Override
     public void onHeaders(Metadata headers) {
@@ -256,7 +257,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
             }
         }
         if (message.getClosing() && state == State.OPEN) {
-            node.distrust(); // it stops
+            node.distrust(); // The node is shutting down.
             halfClose();
         }
         call.request(1);
@@ -276,7 +277,11 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         } else {
             waiting.missed(
                     new CallFailure(
-                            ClientReason.PROTOCOL.name(), node + " gave an answer of another kind", false, true, true),
+                            ClientReason.PROTOCOL.name(),
+                            node + " sent a response of the wrong type",
+                            false,
+                            true,
+                            true),
                     node);
         }
     }

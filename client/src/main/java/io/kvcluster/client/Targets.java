@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.Set;
 
-/** The nodes that may serve a request, in the order in which its attempts try them. */
+/** Creates the node selection strategies for the different kinds of request. */
 record Targets(Nodes nodes) {
-    /** The members that hold the key come first. */
+    /** Prefers the replicas of the key. */
     Attempts.Target ofKey(ByteString key) {
         byte[] bytes = key.toByteArray();
         return new Attempts.Target() {

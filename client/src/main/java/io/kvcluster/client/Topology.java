@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's view of the cluster at one moment. Immutable.
+ * An immutable snapshot of the client's view of the cluster.
  *
- * @param ring empty until a node gave one that this client understands; then any node is asked
- * @param nodesByStore the node of each member
- * @param views the members as the asked node sees them
+ * @param ring empty until a valid ring is received; until then, requests go to any node
+ * @param nodesByStore the node of each member, by store ID
+ * @param views the member states from the latest refresh
  */
 record Topology(Optional<Ring> ring, Map<String, Node> nodesByStore, List<NodeView> views) {
     static final Topology UNKNOWN = new Topology(Optional.empty(), Map.of(), List.of());
@@ -29,7 +29,7 @@ record Topology(Optional<Ring> ring, Map<String, Node> nodesByStore, List<NodeVi
         return ring.map(Ring::epoch).orElse(0L);
     }
 
-    /** Of the member with this name. */
+    /** Returns the node of the member with this name, or null. */
     @Nullable Node node(String name) {
         return ring.stream()
                 .flatMap(known -> known.members().stream())
@@ -39,7 +39,7 @@ record Topology(Optional<Ring> ring, Map<String, Node> nodesByStore, List<NodeVi
                 .orElse(null);
     }
 
-    /** There is a ring, and a connection to each member that the asked node holds to be up. */
+    /** Returns whether the ring is known and every member that is reported as up is connected. */
     boolean isConnected() {
         return ring.isPresent()
                 && views.stream()
@@ -48,7 +48,7 @@ record Topology(Optional<Ring> ring, Map<String, Node> nodesByStore, List<NodeVi
                         .allMatch(node -> node == null || node.isReady());
     }
 
-    /** Addresses of the members whose nodes match, by name, in the order of the ring. */
+    /** Returns the addresses of the matching members by name, in ring order. */
     Map<String, Address> addresses(Predicate<Node> which) {
         Map<String, Address> addresses = new LinkedHashMap<>();
         for (Member member : ring.map(Ring::members).orElse(List.of())) {

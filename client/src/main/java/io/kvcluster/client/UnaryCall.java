@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt at one node: at most one request leaves, gRPC's own retries are off. */
+/** One attempt as a unary RPC. The request is sent at most once, because gRPC's own retries are disabled. */
 final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
     private static final Metadata.Key<String> TRACEPARENT =
             Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
@@ -35,7 +35,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
         this.then = then;
     }
 
-    /** @param then called exactly once, on a network thread or on the caller's */
+    /** @param then called exactly once, on a network thread or on the calling thread */
     static <Q, R> void send(
             Node node,
             ManagedChannel channel,
@@ -72,7 +72,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
             node.ended(true);
             then.accept(new Answer.Got<>(message, node));
         } else {
-            Status error = status.isOk() ? Status.INTERNAL.withDescription("answered without a message") : status;
+            Status error = status.isOk() ? Status.INTERNAL.withDescription("the response has no message") : status;
             CallFailure failure = CallFailure.of(error, trailers, mayHaveBeenSent(error), node.toString());
             node.ended(!failure.nodeSuspect());
             then.accept(new Answer.Missed<>(failure, node));
@@ -80,9 +80,9 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
     }
 
     /**
-     * Whether the request certainly did not reach a server: no connection took it, or the connection ended before the request's
-     * headers had left, since nothing that follows them can arrive either. A call that was cut short proves nothing: its headers
-     * may still leave.
+     * Returns false only if the request cannot have reached a server: either no connection accepted it, or the
+     * connection failed before its headers were sent. A cancelled or timed-out call gives no such guarantee, because
+     * its headers may still be sent.
      */
     private boolean mayHaveBeenSent(Status error) {
         return error.getCode() == Status.Code.UNAVAILABLE ? left : taken;

@@ -2,24 +2,29 @@ package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
 
-/** How a put or delete ended. */
+/** The outcome of a put or a delete. */
 public sealed interface WriteOutcome extends Outcome {
     /**
-     * Acknowledged at its level.
+     * The write was acknowledged at its consistency level.
      *
-     * @param version of the write; grows with each later write of the key at {@code quorum} or {@code all}
-     * @param context covers the write: give it back with the next write that builds on it
+     * @param version the version of the write; at {@code quorum} and {@code all}, later writes to the key have higher
+     *     versions
+     * @param context the causal context; pass it to {@link RequestOptions#after} for a write that replaces this one
      */
     record Applied(long version, ByteString context, ServedBy servedBy) implements WriteOutcome {}
 
     /**
-     * Certainly not applied, and never will be.
+     * The write was not applied and never will be.
      *
-     * @param reason a name of the service's Reason, or of {@link ClientReason}
-     * @param retryable the same request may succeed later
+     * @param reason the name of a {@link ClientReason} or of the server's {@code Reason}
+     * @param message a description for humans; its wording may change
+     * @param retryable whether the same request may succeed later
      */
     record NotApplied(String reason, String message, boolean retryable) implements WriteOutcome {}
 
-    /** It may have been applied, or still be. Only a read tells, and only a later one. */
+    /**
+     * The write may have been applied, or may still be applied later. A subsequent read can confirm that it was
+     * applied, but cannot rule it out.
+     */
     record Unknown(String reason, String message) implements WriteOutcome {}
 }

@@ -1,7 +1,13 @@
 /**
- * The ring-aware client. {@link io.kvcluster.client.KvClient} knows the nodes that hold a key and asks one of them, learns of newer
- * rings from the answers, repeats an operation only where that is safe, and ends it in a sealed outcome: done, certainly not done,
- * or unknown.
+ * The Java client of kvcluster. Create a {@link io.kvcluster.client.KvClient} from a {@link
+ * io.kvcluster.client.KvClientConfig}, and pass {@link io.kvcluster.client.RequestOptions} with each operation.
+ *
+ * <p>The client routes each request to a replica of its key and refreshes the ring when a response reports a newer
+ * epoch. It retries a write only if the previous attempt is known to have had no effect. Each operation returns a
+ * sealed {@link io.kvcluster.client.Outcome}; a write is applied, not applied, or unknown.
+ *
+ * <p>The public classes are thread-safe, and the records are immutable. Internally, a timer thread runs discovery and
+ * retries, and Netty event loops run all I/O and complete the futures.
  */
 @NullMarked
 package io.kvcluster.client;

@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
 /**
- * One run: load all keys, warm up, measure. The operations go on without a break from warm-up to the end; only their counters
- * change at the borders, so an operation belongs to the phase in which it ends.
+ * One benchmark run: load the keys, warm up, then measure. The load continues without a pause from warm-up to
+ * measurement, and an operation counts towards the phase in which it completes.
  */
 public final class Bench {
-    /** The most points that a run's timeline has: intervals are a second, or longer in a longer run. */
+    /** The maximum number of samples in a timeline. The sampling interval is about one second, or more in long runs. */
     public static final int MOST_MOMENTS = 240;
 
     private static final int LOAD_ATTEMPTS = 100;
@@ -30,7 +30,6 @@ public final class Bench {
     private volatile Phase phase = Phase.LOAD;
     private volatile long answeredBefore;
 
-    /** Where a run is. */
     public enum Phase {
         LOAD,
         WARM_UP,
@@ -46,19 +45,21 @@ public final class Bench {
         return phase;
     }
 
-    /** Keys put by the load so far. */
+    /** Returns the number of keys loaded so far. */
     public long loaded() {
         return loaded.sum();
     }
 
-    /** Operations answered in the present phase so far. */
+    /** Returns the number of successful operations in the current phase. */
     public long answered() {
         return allAnswered() - answeredBefore;
     }
 
     /**
-     * @param measured called when measuring begins (true) and ends (false), to read the servers' metrics
-     * @throws IllegalStateException when a key cannot be loaded
+     * Runs the benchmark and blocks until it has finished.
+     *
+     * @param measured notified when the measurement starts and ends, to scrape the servers' metrics
+     * @throws IllegalStateException if a key cannot be loaded
      */
     public BenchResult run(MeasureListener measured) throws InterruptedException {
         if (plan.load()) {
@@ -75,7 +76,7 @@ public final class Bench {
         return result;
     }
 
-    /** Called on the thread that runs. */
+    /** Called on the thread that runs the benchmark. */
     @FunctionalInterface
     public interface MeasureListener {
         void measuring(boolean begins);
@@ -144,7 +145,7 @@ public final class Bench {
         }
         room.acquire(inFlight);
         if (failed.get() > 0) {
-            throw new IllegalStateException("the keys could not be loaded: a put failed " + LOAD_ATTEMPTS + " times");
+            throw new IllegalStateException("failed to load the keys: a put failed " + LOAD_ATTEMPTS + " times");
         }
     }
 

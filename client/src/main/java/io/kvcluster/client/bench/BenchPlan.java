@@ -5,13 +5,13 @@ import io.kvcluster.client.RequestOptions;
 import java.time.Duration;
 
 /**
- * The load of a run.
+ * The workload of one run.
  *
- * @param readPercent of the operations, 0..100; the rest are puts
- * @param keys how many different ones, 1..10,000,000
- * @param valueBytes 0..1,048,576
- * @param load whether all keys are put once before, so that reads find something
- * @param seed of all choices
+ * @param readPercent the percentage of reads, 0 to 100; the other operations are puts
+ * @param keys the number of distinct keys, 1 to 10,000,000
+ * @param valueBytes the value size, 0 to 1,048,576
+ * @param load whether to write every key first, so that reads find a value
+ * @param seed the seed of all random choices
  */
 public record BenchPlan(
         RequestOptions request,
@@ -34,19 +34,23 @@ public record BenchPlan(
         }
     }
 
-    /** The same with another level, mix and pace. */
+    /** Returns a copy with another level, read percentage and pace. */
     public BenchPlan with(Level level, int reads, Pace newPace) {
         return new BenchPlan(
                 request.at(level), newPace, reads, distribution, keys, valueBytes, load, warmUp, duration, seed);
     }
 
-    /** The same plan without loading and with another warm-up, for a run after this one on the same keys. */
+    /** Returns a copy for a later run on the same keys, without loading and with another warm-up time. */
     public BenchPlan after(Duration newWarmUp) {
         return new BenchPlan(
                 request, pace, readPercent, distribution, keys, valueBytes, false, newWarmUp, duration, seed);
     }
 
-    /** @param name of the option, without its dashes */
+    /**
+     * Checks the inclusive range of an option.
+     *
+     * @param name the option's name without dashes
+     */
     public static void check(String name, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(name + " is " + value + ", but must be " + min + ".." + max);

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The measurements of a run.
+ * The measurements of one run.
  *
- * @param seconds measured
- * @param clientCpuMicrosPerOperation of this process
- * @param timeline in order of time; at most {@link Bench#MOST_MOMENTS}
- * @param behind with a fixed rate: operations that were due when measuring ended and had no outcome yet
+ * @param seconds the measured duration
+ * @param clientCpuMicrosPerOperation the CPU time of this process per successful operation
+ * @param timeline at most {@link Bench#MOST_MOMENTS} samples in chronological order
+ * @param behind in an open loop, the number of operations that were due but incomplete at the end
  */
 public record BenchResult(
         double seconds,

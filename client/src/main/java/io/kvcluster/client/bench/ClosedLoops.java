@@ -7,7 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.random.RandomGenerator;
 
-/** A fixed number of operations in flight. Continuations run on network threads, one after the other for each loop. */
+/**
+ * Keeps a fixed number of operations in flight. Each loop starts its next operation on the network thread that
+ * completed the previous one.
+ */
 final class ClosedLoops implements Load {
     private final OperationMix operations;
     private final int inFlight;
@@ -29,7 +32,7 @@ final class ClosedLoops implements Load {
         }
     }
 
-    /** Goes on in place while outcomes are there at once (a refusal by the client itself), else when one comes. */
+    /** Iterates instead of recursing while operations complete synchronously, as client-side rejections do. */
     private void go(RandomGenerator random) {
         while (!stopped) {
             long begin = System.nanoTime();

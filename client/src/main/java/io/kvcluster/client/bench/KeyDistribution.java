@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** Which of the keys 0..n-1 is used how often. */
+/** The probability distribution over the key indexes 0 to n-1. */
 public enum KeyDistribution {
     UNIFORM {
         @Override
@@ -30,7 +30,7 @@ public enum KeyDistribution {
         }
     };
 
-    /** Any thread, with a random generator of its own. */
+    /** Draws key indexes. Thread-safe if each thread has its own random generator. */
     @FunctionalInterface
     public interface Chooser {
         int next(RandomGenerator random);

@@ -6,12 +6,12 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * The measurements of one kind of operation. Times are microseconds.
+ * The statistics of reads or of puts. Times are in microseconds.
  *
- * @param operations with an answer
- * @param notFound of these, reads that found nothing
- * @param errors by reason; not in the times
- * @param curve time by percentile, from 0 to 99.999; without points for which there are too few operations
+ * @param operations the number of successful operations
+ * @param notFound the number of successful reads that found no value
+ * @param errors failures by reason; excluded from the latencies
+ * @param curve latency by percentile from 0 to 99.999, omitting percentiles with too few samples
  */
 public record Latencies(
         long operations,

@@ -13,9 +13,9 @@ interface Load {
 
     void start();
 
-    /** Of a fixed rate: operations that are due by now and have no outcome yet. */
+    /** Returns the number of operations that are due but incomplete, or empty for a closed loop. */
     OptionalLong behind();
 
-    /** Starts no more; returns when all that were started have their outcomes. */
+    /** Stops starting operations and waits for those in flight. */
     void stop() throws InterruptedException;
 }

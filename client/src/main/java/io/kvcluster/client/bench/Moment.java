@@ -3,10 +3,10 @@ package io.kvcluster.client.bench;
 import org.HdrHistogram.Histogram;
 
 /**
- * The measurements of one interval of a run. Times are microseconds, of reads and puts together.
+ * The statistics of one sampling interval. Latencies are in microseconds and cover both reads and puts.
  *
- * @param second since measuring began, of the interval's end
- * @param failures operations without an answer
+ * @param second the end of the interval, in seconds since the measurement started
+ * @param failures the number of failed operations
  */
 public record Moment(
         double second, double readsPerSecond, double putsPerSecond, double p50, double p99, double max, long failures) {

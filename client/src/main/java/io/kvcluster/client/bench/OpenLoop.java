@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Starts operations at even distances in time, on one thread. Operation i is due at begin + i / rate, and its latency counts from
- * then, not from when it was sent: delays of late servers or of this process are in the figures (no coordinated omission). When as
- * many are in flight as allowed, the next one waits, and keeps its due time.
+ * Starts operations at a fixed rate on one thread. Operation i is due at {@code begin + i / rate}, and its latency is
+ * measured from that time. Delays in the servers or in this process are therefore included, which avoids coordinated
+ * omission. At the in-flight limit, the next operation waits but keeps its due time.
  */
 final class OpenLoop implements Load {
     private static final long LOOK_MILLIS = 100;
@@ -69,7 +69,7 @@ final class OpenLoop implements Load {
             }
             return true;
         } catch (InterruptedException e) {
-            stopped = true; // nobody but the end of the process interrupts this thread
+            stopped = true; // This thread is interrupted only when the process exits.
             return false;
         }
     }

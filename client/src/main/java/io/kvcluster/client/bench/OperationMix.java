@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Chooses operations by the plan's mix and keys, sends them, and counts their ends. Any thread. */
+/** Chooses and sends operations according to the plan, and records their outcomes. Thread-safe. */
 final class OperationMix {
     private static final int SPARE_BYTES = 1 << 16;
 
@@ -62,7 +62,7 @@ final class OperationMix {
         return ByteString.copyFromUtf8("bench/" + index);
     }
 
-    /** Slices of one random buffer: making bytes anew for each put would be the client's main cost. */
+    /** Returns a slice of a shared random buffer. Generating each value would dominate the client's CPU time. */
     private ByteString value(RandomGenerator random) {
         int from = random.nextInt(SPARE_BYTES);
         return bytes.substring(from, from + plan.valueBytes());

@@ -1,14 +1,14 @@
 package io.kvcluster.client.bench;
 
-/** How operations follow each other. */
+/** Determines when operations start. */
 public sealed interface Pace {
-    /** The most that a bench ever keeps in flight. */
+    /** The upper limit of operations in flight in any benchmark. */
     int MOST_IN_FLIGHT = 10_000;
 
-    /** How many operations are in flight at the most. */
+    /** Returns the maximum number of operations in flight. */
     int inFlight();
 
-    /** {@code inFlight} loops, each starting its next operation when the last has its outcome: shows the highest possible rate. */
+    /** A closed loop: a new operation starts whenever one completes. Measures maximum throughput. */
     record Closed(int inFlight) implements Pace {
         public Closed {
             BenchPlan.check("concurrency", inFlight, 1, MOST_IN_FLIGHT);
@@ -16,15 +16,15 @@ public sealed interface Pace {
     }
 
     /**
-     * A fixed number of operations a second, however fast the servers are: shows the latencies of callers that do not wait for each
-     * other.
+     * An open loop: operations start at a fixed rate, regardless of response times. Measures the latency seen by
+     * independent callers.
      *
-     * @param perSecond 0.1..1,000,000
+     * @param perSecond operations per second, 0.1 to 1,000,000
      */
     record Open(double perSecond) implements Pace {
         public Open {
             if (!(perSecond >= 0.1 && perSecond <= 1_000_000)) {
-                throw new IllegalArgumentException("rate is " + perSecond + ", but must be 0.1..1000000 a second");
+                throw new IllegalArgumentException("rate is " + perSecond + ", but must be 0.1..1000000 per second");
             }
         }
 

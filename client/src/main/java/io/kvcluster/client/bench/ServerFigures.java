@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** CPU and memory of the servers while a bench measured. */
+/** Collects the servers' CPU time and memory usage before and after a measurement. Not thread-safe. */
 public final class ServerFigures {
     private static final int HTTP_PORT = 8080;
 
@@ -25,7 +25,7 @@ public final class ServerFigures {
         this.pages = pages;
     }
 
-    /** @param servers null: none; "auto": of each node; else addresses with commas */
+    /** @param servers comma-separated HTTP addresses, "auto" for every node, or null to collect nothing */
     public static ServerFigures of(@Nullable String servers, KvClient client) {
         if (servers == null) {
             return new ServerFigures(List.of());
@@ -40,7 +40,7 @@ public final class ServerFigures {
                                 .toList());
     }
 
-    /** Before minutes of load are spent for figures that then cannot be had. */
+    /** Checks that all metrics endpoints are readable, so that a long benchmark fails early. */
     public void check() throws IOException, InterruptedException {
         for (Address page : pages) {
             try {
@@ -48,7 +48,7 @@ public final class ServerFigures {
             } catch (IOException e) {
                 throw new IOException(
                         "--servers: the metrics of " + page + " cannot be read: " + e
-                                + "\nName the pages that can be reached from here: --servers=HOST:PORT,…",
+                                + "\nSpecify HTTP addresses that are reachable from this machine: --servers=HOST:PORT,…",
                         e);
             }
         }
@@ -67,12 +67,12 @@ public final class ServerFigures {
         }
     }
 
-    /** Pages that could not be read at one of the two moments. */
+    /** Returns an error message for each failed scrape. */
     public List<String> problems() {
         return List.copyOf(problems);
     }
 
-    /** The figures of each node; a node that was restarted meanwhile has none. */
+    /** Returns the usage of each node, omitting nodes with a failed scrape or a CPU counter reset by a restart. */
     public List<Used> used() {
         List<Used> used = new ArrayList<>();
         for (Address page : pages) {
@@ -97,6 +97,6 @@ public final class ServerFigures {
         return !pages.isEmpty();
     }
 
-    /** @param residentAfter bytes; 0 where the platform does not tell */
+    /** The usage of one node. Memory is in bytes, and 0 if the platform does not report it. */
     public record Used(String node, double cpuSeconds, double residentBefore, double residentAfter) {}
 }

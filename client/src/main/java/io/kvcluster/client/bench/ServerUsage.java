@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * CPU and memory of a node's process at one moment, from its metrics page.
+ * The CPU time and memory usage of a node, from one scrape of its metrics.
  *
- * @param cpuSeconds since the process began
- * @param residentBytes empty where the platform does not report it
+ * @param cpuSeconds CPU time since the process started
+ * @param residentBytes empty if the platform does not report it
  */
 public record ServerUsage(double cpuSeconds, OptionalDouble residentBytes) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** @throws IOException naming the missing page or figure */
+    /** @throws IOException if the request fails or the CPU metric is missing */
     public static ServerUsage of(HttpClient http, Address node) throws IOException, InterruptedException {
         URI page = URI.create("http://" + node + "/metrics");
         HttpResponse<String> response = http.send(
@@ -29,7 +29,7 @@ public record ServerUsage(double cpuSeconds, OptionalDouble residentBytes) {
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() != 200) {
-            throw new IOException(page + " answered " + response.statusCode());
+            throw new IOException(page + " returned HTTP " + response.statusCode());
         }
         return parse(response.body()).orElseThrow(() -> new IOException(page + " has no process_cpu_seconds_total"));
     }

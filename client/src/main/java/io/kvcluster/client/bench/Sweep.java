@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Every combination of levels, mixes and paces, one run after another on the same keys.
+ * A series of runs on the same keys, one for each combination of level, read percentage and pace.
  *
- * @param settle warm-up of all runs but the first
+ * @param settle the warm-up time of every run except the first
  */
 public record Sweep(List<Level> levels, List<Integer> reads, List<Pace> paces, Duration settle) {
-    /** More would take hours, and no plot could show them. */
+    /** A larger sweep would take hours and produce unreadable plots. */
     public static final int MOST_RUNS = 64;
 
     public Sweep {
@@ -21,11 +21,11 @@ public record Sweep(List<Level> levels, List<Integer> reads, List<Pace> paces, D
         long runs = (long) levels.size() * reads.size() * paces.size();
         if (runs > MOST_RUNS) {
             throw new IllegalArgumentException(
-                    "the sweep has " + runs + " steps, but must have at most " + MOST_RUNS + ": name fewer values");
+                    "the sweep has " + runs + " runs, but must have at most " + MOST_RUNS + ": specify fewer values");
         }
     }
 
-    /** @param base gives all that the sweep does not vary; the first run loads and warms up as it says */
+    /** @param base the settings that the sweep does not vary; its loading and warm-up apply to the first run only */
     public List<BenchPlan> plans(BenchPlan base) {
         List<BenchPlan> plans = new ArrayList<>();
         for (Level level : levels) {

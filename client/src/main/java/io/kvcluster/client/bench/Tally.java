@@ -8,13 +8,15 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Latencies and errors of one kind of operation since they were last taken. Any thread counts; one thread takes. */
+/** Records the latencies and errors of reads or of puts. Any thread may record; only one thread may collect. */
 final class Tally {
     private static final long LONGEST_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final int DIGITS = 3;
 
     private final Recorder nanos = new Recorder(LONGEST_NANOS, DIGITS);
-    /** Of reads that found nothing: a recorder of their own, so that their number and their latencies are taken at one moment. */
+    /**
+     * Reads that found no value have their own recorder, so that their count and latencies are collected atomically.
+     */
     private final Recorder nanosOfNothing = new Recorder(LONGEST_NANOS, DIGITS);
 
     private final LongAdder answered = new LongAdder();
@@ -22,7 +24,7 @@ final class Tally {
     private Histogram recycled = nanos.getIntervalHistogram();
     private Histogram recycledOfNothing = nanosOfNothing.getIntervalHistogram();
 
-    /** Counters over some time. */
+    /** The latencies and errors of one interval. */
     static final class Counts {
         final Histogram nanos = new Histogram(LONGEST_NANOS, DIGITS);
         long notFound;
@@ -52,12 +54,12 @@ final class Tally {
         answered.increment();
     }
 
-    /** Errors have no latency in the histogram: a fast refusal must not look like fast service. */
+    /** Counts an error without a latency, so that fast rejections do not improve the results. */
     void error(String reason) {
         errors.computeIfAbsent(reason, _ -> new LongAdder()).increment();
     }
 
-    /** Answers since the start, taken or not. */
+    /** Returns the total number of successful operations, including those already collected. */
     long answered() {
         return answered.sum();
     }

@@ -18,38 +18,41 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads the files of {@link AckLog}.
+ * The contents of the files written by {@link AckLog}.
  *
- * @param keys in the order of their last acknowledgement
+ * @param keys the expected values, in the order of each key's last acknowledgement
  */
 public record AckFile(Map<ByteString, Expected> keys) {
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Allowed difference between the clocks of this machine and of a node, before a key that has just expired is called lost. */
+    /**
+     * The tolerated clock skew between this machine and a node. A key that disappears this close to its expiry is not
+     * reported as lost.
+     */
     private static final long CLOCKS_APART_MILLIS = 5000;
 
     public static final AckFile NONE = new AckFile(Map.of());
 
     /**
-     * The values that a key may hold.
+     * The values that a key may have.
      *
-     * @param sha256 of the value acknowledged last, hex
-     * @param ttlMillis of that value; 0 for ever
-     * @param expires when it is gone at the latest, in ms since 1970; 0 for never
-     * @param possible hashes of puts of unknown outcome: they may have taken effect after it
+     * @param sha256 the hex SHA-256 of the last acknowledged value
+     * @param ttlMillis the TTL of that value, or 0 for none
+     * @param expires the latest expiry time in epoch milliseconds, or 0 for never
+     * @param possible the hashes of writes with an unknown outcome, which may have been applied later
      */
     public record Expected(long version, String sha256, long ttlMillis, long expires, Set<String> possible) {
         public Expected {
             possible = Set.copyOf(possible);
         }
 
-        /** Whether this is the value that was acknowledged last. */
+        /** Returns whether the entry has the last acknowledged value and the same TTL or expiry. */
         boolean is(Entry entry) {
             boolean sameExpiry = ttlMillis > 0
                     || expires == entry.expiresAt().map(Instant::toEpochMilli).orElse(0L);
             return sameExpiry && ttlMillis == entry.ttl().toMillis() && sha256.equals(Sha256.of(entry.value()));
         }
 
-        /** @param now in ms since 1970 */
+        /** @param now the current time in epoch milliseconds */
         boolean mayBeGone(long now) {
             return expires > 0 && now >= expires - CLOCKS_APART_MILLIS;
         }
@@ -59,7 +62,7 @@ public record AckFile(Map<ByteString, Expected> keys) {
         }
     }
 
-    /** @throws IOException when a file cannot be read, or naming the line that is not of it */
+    /** @throws IOException if a file cannot be read or has a malformed line */
     public static AckFile read(Path file) throws IOException {
         Map<ByteString, Set<String>> possible = new LinkedHashMap<>();
         Path unknown = AckLog.unknownOf(file);
@@ -85,7 +88,7 @@ public record AckFile(Map<ByteString, Expected> keys) {
         return new AckFile(keys);
     }
 
-    /** A run that was killed may have left half a line at the end; that acknowledgement was not yet given. */
+    /** Truncates a partial last line left by a killed import. That record does not count as acknowledged. */
     static void cutTornLine(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int end = bytes.length;
@@ -111,7 +114,7 @@ public record AckFile(Map<ByteString, Expected> keys) {
             } catch (JsonProcessingException | IllegalArgumentException e) {
                 if (!torn) {
                     throw new IOException(
-                            file + " line " + (i + 1) + " is no acknowledgement of kv import: " + e.getMessage(), e);
+                            file + " line " + (i + 1) + " is not a kv import acknowledgement: " + e.getMessage(), e);
                 }
             }
         }

@@ -15,8 +15,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Records the outcomes of a run as they arrive: FILE has a line for each acknowledged put, FILE.unknown one for each put whose
- * outcome stayed unknown. A line is one write call, so a killed run leaves whole lines but perhaps the last. Any thread.
+ * Logs the outcomes of an import as they arrive. FILE has one line per acknowledged write, and FILE.unknown has one
+ * line per write whose outcome remained unknown. Each line is a single write call, so only the last line can be
+ * incomplete after a kill. Thread-safe.
  */
 public final class AckLog implements Closeable {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -30,8 +31,8 @@ public final class AckLog implements Closeable {
     }
 
     /**
-     * @param resume appends to the files of an earlier run; otherwise they must not exist
-     * @throws FileAlreadyExistsException when they do
+     * @param resume whether to append to the log of an earlier import
+     * @throws FileAlreadyExistsException if the file exists and {@code resume} is false
      */
     public static AckLog open(Path file, boolean resume) throws IOException {
         if (!resume && Files.exists(file)) {
@@ -53,7 +54,7 @@ public final class AckLog implements Closeable {
         return file.resolveSibling(file.getFileName() + ".unknown");
     }
 
-    /** @param now in ms since 1970, for when its time to live ends */
+    /** @param now the current time in epoch milliseconds, from which the expiry is computed */
     void acknowledged(Entry entry, long version, long now) throws IOException {
         ObjectNode json = JSON.createObjectNode();
         KeyText.write(json, entry.key());

@@ -26,14 +26,16 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines of an export, and beside them, in FILE.progress, how far it is: written after the lines that it speaks of are on the
- * disk, so an export that was cut off goes on from there and has no line twice. Into a file whose name ends in .gz each piece
- * goes as a gzip member of its own: such a file can be cut off and gone on with like a plain one. One thread.
+ * The output of an export, with a checkpoint in FILE.progress. The checkpoint is written only after the lines that it
+ * covers are synced, so a resumed export has no gaps or duplicates.
+ *
+ * <p>If the file name ends in .gz, each chunk is a separate gzip member, so the file can be truncated and appended to
+ * like a plain file. Not thread-safe.
  */
 public final class ExportFile implements Closeable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Null for a stream, which nothing can go on with. */
+    /** Null when exporting to a stream, which cannot be resumed. */
     private final @Nullable Path progressFile;
 
     private final WritableByteChannel lines;
@@ -41,12 +43,12 @@ public final class ExportFile implements Closeable {
     private Progress progress;
 
     /**
-     * How far an export is.
+     * The checkpoint of an export.
      *
-     * @param partition the one that it is in
-     * @param after the last key of that partition that is done; empty at its begin
-     * @param keys lines written
-     * @param bytes of those lines
+     * @param partition the current partition
+     * @param after the last exported key of that partition; empty at its start
+     * @param keys the number of lines written
+     * @param bytes the size of the output so far
      * @param gaps the data that may be missing so far
      */
     public record Progress(int partition, ByteString after, long keys, long bytes, ExportGaps gaps) {
@@ -60,14 +62,15 @@ public final class ExportFile implements Closeable {
         this.progress = progress;
     }
 
-    /** Lines for another program. */
+    /** Exports to a stream, without compression or checkpoints. */
     public static ExportFile into(OutputStream out) {
         return new ExportFile(null, Channels.newChannel(out), false, Progress.BEGIN);
     }
 
     /**
-     * @param resume goes on after an earlier export into the same file; otherwise the file must not exist
-     * @throws FileAlreadyExistsException when it does
+     * @param resume whether to continue an interrupted export to the same file
+     * @throws FileAlreadyExistsException if the file holds an interrupted export and {@code resume} is false
+     * @throws IOException if the file exists and is not an interrupted export
      */
     public static ExportFile open(Path file, boolean resume) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -78,8 +81,8 @@ public final class ExportFile implements Closeable {
         Path progressFile = file.resolveSibling(file.getFileName() + ".progress");
         boolean resumable = Files.exists(progressFile);
         if (Files.exists(file) && !resumable && (!resume || Files.size(file) > 0)) {
-            throw new IOException(file + " exists already and has no " + progressFile.getFileName()
-                    + ", so it is not an interrupted export. It was not changed: remove it, or name another file");
+            throw new IOException(file + " already exists and has no " + progressFile.getFileName()
+                    + ", so it is not an interrupted export. It was not changed: remove it, or choose another file");
         }
         if (!resume && Files.exists(file)) {
             throw new FileAlreadyExistsException(file.toString());
@@ -88,8 +91,9 @@ public final class ExportFile implements Closeable {
         FileChannel lines = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lines.size() < progress.bytes()) {
-                throw new IOException(file + " has " + lines.size() + " bytes, but " + progressFile + " says "
-                        + progress.bytes() + ": it is not what that export wrote");
+                throw new IOException(
+                        file + " has " + lines.size() + " bytes, but " + progressFile + " records " + progress.bytes()
+                                + ": the file was changed after the export. Remove both files, then export again");
             }
             boolean packed = file.toString().endsWith(".gz") && (progress.bytes() == 0 || beginsPacked(file));
             lines.truncate(progress.bytes());
@@ -103,7 +107,7 @@ public final class ExportFile implements Closeable {
         }
     }
 
-    /** Earlier versions wrote plain text, whatever the name: to go on with it must not mix the two. */
+    /** Earlier releases wrote plain text even to a .gz file. A resumed export must keep the existing format. */
     private static boolean beginsPacked(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return in.read() == 0x1f && in.read() == 0x8b;
@@ -114,7 +118,7 @@ public final class ExportFile implements Closeable {
         return progress;
     }
 
-    /** The entries, and that the partition is done up to a key. */
+    /** Appends the entries, syncs them, and advances the checkpoint to the given key. */
     void append(int partition, ByteString after, List<Entry> entries, ExportGaps gaps) throws IOException {
         StringBuilder text = new StringBuilder();
         for (Entry entry : entries) {
@@ -172,7 +176,7 @@ public final class ExportFile implements Closeable {
         Files.move(next, progressFile, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** The export is whole: nothing is left to go on from. */
+    /** Removes the checkpoint after the export has completed. */
     void finish() throws IOException {
         if (progressFile != null) {
             Files.deleteIfExists(progressFile);

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 /**
  * The data that may be missing from an export at level local. The lists are sorted and have no duplicates.
  *
- * @param missingPartitions no reachable replica holds them
- * @param partialPartitions at least one of their replicas was read, and at least one was not
- * @param suspectPartitions a replica that was read has lost data or is still being copied
+ * @param missingPartitions partitions without a reachable replica
+ * @param partialPartitions partitions read from some, but not all, of their replicas
+ * @param suspectPartitions partitions read from a replica that has lost data or is still being copied
  * @param unreachableMembers the names of the members that could not be read
  * @param unreadableKeys keys whose latest version is damaged on every reachable replica
  * @param unappliedKeys keys with a later version in a Raft log that no reachable replica has applied

@@ -32,12 +32,12 @@ public final class Exporter {
         this.bytes = file.progress().bytes();
     }
 
-    /** The partition that it is in. */
+    /** Returns the partition that is being exported. */
     public int partition() {
         return partition;
     }
 
-    /** Keys written, those of the export that this one goes on after included. */
+    /** Returns the number of keys written, including those written before the export was resumed. */
     public long exported() {
         return exported;
     }
@@ -51,7 +51,7 @@ public final class Exporter {
         return withSiblings.get();
     }
 
-    /** Keys that were listed and had no value (deleted, expired), in this run. */
+    /** Returns the number of deleted or expired keys skipped in this run. */
     public long gone() {
         return gone.get();
     }

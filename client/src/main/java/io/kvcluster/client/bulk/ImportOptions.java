@@ -4,13 +4,12 @@ import io.kvcluster.client.RequestOptions;
 import java.time.Duration;
 
 /**
- * How records are put.
+ * The settings of an import.
  *
- * @param request level and timeout of each put
- * @param concurrency puts in flight or waiting for a retry, 1..10,000
- * @param giveUpAfter how long one record is tried before the run goes on without it
- * @param retryUnknown also puts again what ended unknown: putting the same value twice changes nothing, as long as
- *     nobody else writes the key
+ * @param request the level and timeout of each write
+ * @param concurrency the maximum number of records in flight or awaiting a retry, 1 to 10,000
+ * @param giveUpAfter how long to retry a record before continuing without it
+ * @param retryUnknown whether to retry writes with an unknown outcome, which is safe if no other client writes the key
  */
 public record ImportOptions(RequestOptions request, int concurrency, Duration giveUpAfter, boolean retryUnknown) {
     public ImportOptions {

@@ -2,7 +2,7 @@ package io.kvcluster.client.bulk;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts of a run, readable by any thread while it goes on. */
+/** The counters of an import. Any thread may read them while it runs. */
 public final class ImportProgress {
     final LongAdder read = new LongAdder();
     final LongAdder skipped = new LongAdder();
@@ -17,7 +17,7 @@ public final class ImportProgress {
         return read.sum();
     }
 
-    /** Acknowledged by an earlier run with the same value. */
+    /** Records that an earlier run acknowledged with the same value, or that a later record supersedes. */
     public long skipped() {
         return skipped.sum();
     }
@@ -26,12 +26,12 @@ public final class ImportProgress {
         return acknowledged.sum();
     }
 
-    /** Of the acknowledged keys and values. */
+    /** The total size of the acknowledged keys and values. */
     public long acknowledgedBytes() {
         return acknowledgedBytes.sum();
     }
 
-    /** Puts sent again after one that was not applied, or unknown. */
+    /** Writes repeated after a rejection or an unknown outcome. */
     public long retries() {
         return retries.sum();
     }

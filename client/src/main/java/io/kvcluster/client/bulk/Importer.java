@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the records of a source. Reading runs ahead by the concurrency at most; records of one key follow each other; a
- * record that is not applied, or unknown, is put again until it is time to give up, while the others go on. Every
- * acknowledgement is in the log before it is counted.
+ * Writes the records of a source with bounded concurrency. Records with the same key are written in order. A failed
+ * write is retried until its time limit, while other records proceed. Each acknowledgement is logged before it is
+ * counted.
  */
 public final class Importer {
     private static final long RETRY_PAUSE_MILLIS = 200;
@@ -45,11 +45,11 @@ public final class Importer {
     /**
      * A record that was not acknowledged.
      *
-     * @param line where it begins in the input
+     * @param line the input line on which the record starts
      */
     public record Problem(long line, ByteString key, WriteOutcome outcome) {}
 
-    /** @param survey of the same input: records that it marks as done are skipped */
+    /** @param survey the result of scanning the same input; records that it marks as done are skipped */
     public Importer(KvClient client, RecordSource source, ImportOptions options, AckLog log, Survey survey) {
         this.client = client;
         this.source = source;
@@ -79,10 +79,10 @@ public final class Importer {
     }
 
     /**
-     * Returns when every record of the source has its outcome.
+     * Imports all records and blocks until each has an outcome.
      *
-     * @throws IOException when the source breaks (records read before are finished first), or an acknowledgement could not be
-     *     written down: then no more records are put
+     * @throws IOException if the source cannot be read or the log cannot be written; records in flight are completed
+     *     first, and no further records are started
      */
     public void run() throws IOException, InterruptedException {
         try {
@@ -126,11 +126,11 @@ public final class Importer {
     private void throwLogFailure() throws IOException {
         IOException failure = logFailure.get();
         if (failure != null) {
-            throw new IOException("an acknowledgement could not be written down: " + failure.getMessage(), failure);
+            throw new IOException("failed to write the acknowledgement log: " + failure.getMessage(), failure);
         }
     }
 
-    /** One record on its way. */
+    /** The write of one record, including its retries. */
     private final class Record {
         private final Iterator<Entry> remaining;
         private volatile Entry entry;
@@ -193,7 +193,9 @@ public final class Importer {
             ended.complete(null);
         }
 
-        /** Unknown wins: an attempt that ended so may have been applied, whatever came after it. */
+        /**
+         * Fails the record. If any attempt had an unknown outcome, so does the record, regardless of later attempts.
+         */
         private void end(WriteOutcome last) {
             WriteOutcome.Unknown lost = unknown;
             if (problems.size() < MOST_PROBLEMS) {

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import java.util.Base64;
 
-/** Keys as text: UTF-8 where they are that, else base64 with a field that says so. */
+/** Converts keys and values to text: UTF-8 if valid, otherwise base64 with a marker. */
 public final class KeyText {
     private KeyText() {}
 
-    /** For people; not reversible for binary keys that look like text. */
+    /** Formats bytes for display. The result is ambiguous, because a text key may also start with "base64:". */
     public static String of(ByteString key) {
         return key.isValidUtf8()
                 ? key.toStringUtf8()

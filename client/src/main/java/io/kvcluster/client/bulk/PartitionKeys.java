@@ -19,19 +19,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Lists the keys of a partition by merging the listings of its replicas. Each page comes from a {@link ListingQuorum}, so it includes every
- * key that was acknowledged at level quorum. If a replica cannot list its keys, another one is asked for the same page.
+ * Lists the keys of a partition by merging the listings of its replicas. Each page comes from a {@link ListingQuorum},
+ * so it includes every key that was acknowledged at level quorum. If a replica fails, the same page is requested from
+ * another one.
  */
 final class PartitionKeys {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
-    /** The time after which the next replica is asked. */
+    /** The time to wait for a replica before trying the next one. */
     private static final Duration LONGEST_PAGE = Duration.ofSeconds(2);
 
     private final KvClient client;
     private final ReplicaListings listings;
     private final Duration timeout;
-    /** Stores whose latest request failed. They are asked last. */
+    /** Stores whose latest request failed. They are tried last. */
     private final Set<String> failing = new HashSet<>();
 
     /** @param keys in byte order; not empty unless this is the last page */

@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Which keys of a partition differ between its replicas: each is asked for what is on its own disk. */
+/** Finds the keys that differ between the replicas of a partition by reading each replica at level local. */
 public final class ReplicaComparison {
     private final KvClient client;
     private final Ring ring;
     private final RequestOptions options;
 
-    /** @param held by the replica's name: the version of the key there, or why there is none */
+    /** @param held for each member name, the key's version, "nothing", or the reason why the read failed */
     public record Difference(int partition, ByteString key, Map<String, String> held) {
         public Difference {
             held = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(held));
@@ -35,8 +35,8 @@ public final class ReplicaComparison {
     }
 
     /**
-     * @param most differences to name
-     * @throws IOException when too few replicas list their keys
+     * @param most the maximum number of differences to return
+     * @throws IOException if too few replicas can list their keys
      */
     public List<Difference> of(int partition, int most) throws IOException, InterruptedException {
         PartitionKeys keys = new PartitionKeys(client, options.timeout());

@@ -10,23 +10,23 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A first reading of an input, before anything is stored: it shows that all of it can be read, and finds the last record of
- * each key that an earlier run put. That one alone counts: to put an older one again would undo it.
+ * A scan of the input before the first write. It validates all records and finds the last record of each key that an
+ * earlier run wrote. A resumed import may write only that record, because an older one would overwrite the newer value.
  */
 public final class Survey {
-    /** Of an input that can be read but once: every record is put, in the order of the input. */
+    /** For input that can be read only once. No record is skipped. */
     public static final Survey NONE = new Survey(AckFile.NONE);
 
     private final AckFile earlier;
     private final Map<ByteString, Long> last = new HashMap<>();
     private final LongAdder records = new LongAdder();
 
-    /** @param earlier acknowledged by earlier runs */
+    /** @param earlier the acknowledgements of earlier runs */
     public Survey(AckFile earlier) {
         this.earlier = earlier;
     }
 
-    /** @throws IOException when some record cannot be read, naming its line */
+    /** @throws IOException if a record is invalid; the message names its line */
     public void read(RecordSource source) throws IOException {
         for (Optional<Entry> entry = source.next(); entry.isPresent(); entry = source.next()) {
             records.increment();
@@ -37,15 +37,16 @@ public final class Survey {
         }
     }
 
-    /** Read so far; any thread. */
+    /** Returns the number of records scanned so far. Thread-safe. */
     public long records() {
         return records.sum();
     }
 
     /**
-     * Whether a record needs no put: a later record replaces it, or the key was given this value last.
+     * Returns whether a record can be skipped, because a later record supersedes it or its value was the last one
+     * acknowledged.
      *
-     * @param number of the record in the input, from 1
+     * @param number the record's position in the input, starting at 1
      */
     boolean isDone(long number, Entry entry) {
         Long lastOfKey = last.get(entry.key());

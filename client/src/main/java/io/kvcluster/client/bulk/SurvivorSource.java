@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Exports what the reachable replicas store, without a quorum or a Raft leader. For each key, the latest readable version wins. */
+/**
+ * Exports the data of the reachable replicas, without a quorum or a Raft leader. For each key, the latest readable
+ * version wins.
+ */
 final class SurvivorSource implements ExportSource {
     private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
@@ -61,10 +64,11 @@ final class SurvivorSource implements ExportSource {
     }
 
     /**
-     * Asks the holders in parallel. A holder that failed before is skipped, so that it delays the export only once, unless no other holder
-     * responds.
+     * Queries the holders in parallel. A holder that failed before is skipped, so that it delays the export only once,
+     * unless no other holder responds.
      *
-     * @throws IOException if no holder responded although one is known to exist: the data is not lost, so the export must not continue without it
+     * @throws IOException if no holder responded although one is known to exist: the data is not lost, so the export
+     *     must not continue without it
      */
     private Map<Member, ListKeysResponse> pages(List<Member> holders, int partition, ByteString after)
             throws IOException {

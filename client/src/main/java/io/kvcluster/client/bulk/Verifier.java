@@ -15,7 +15,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Reads back every acknowledged key and compares; with replicas, also the copy on each replica's own disk. */
+/**
+ * Reads every acknowledged key and compares its value with the log. Optionally also checks each replica at level local.
+ */
 public final class Verifier {
     private static final int CONCURRENCY = 64;
     private static final int MOST_FINDINGS = 10_000;
@@ -34,15 +36,15 @@ public final class Verifier {
 
     /** A difference between a key and its last acknowledgement. */
     public enum Kind {
-        /** Acknowledged, and not there. */
+        /** The key was acknowledged but has no value. */
         MISSING,
-        /** Another value is there than the one acknowledged last. */
+        /** The value differs from the last acknowledged one. */
         DIFFERENT,
-        /** Could not be read, so nothing is known. */
+        /** The read failed, so the key's state is unknown. */
         UNREADABLE
     }
 
-    /** @param node the replica that is wrong, or empty for the cluster's answer */
+    /** @param node the member whose replica was read, or empty for the read at the requested level */
     public record Finding(ByteString key, Kind kind, String node, String detail) {}
 
     public Verifier(KvClient client, AckFile acknowledged, RequestOptions request, boolean replicas) {
@@ -52,36 +54,36 @@ public final class Verifier {
         this.replicas = replicas;
     }
 
-    /** Keys whose reads have ended so far. */
+    /** Returns the number of keys checked so far. */
     public long checked() {
         return checked.sum();
     }
 
-    /** Single reads so far; with replicas several for each key. */
+    /** Returns the number of reads so far. Checking replicas takes several reads per key. */
     public long reads() {
         return reads.sum();
     }
 
-    /** Reads that found nothing of a key whose time to live is over. */
+    /** Returns the number of reads that found no value because the key had expired. */
     public long ended() {
         return ended.sum();
     }
 
-    /** Reads without an answer: neither right nor wrong. */
+    /** Returns the number of failed reads. */
     public long unreadable() {
         return unreadable.sum();
     }
 
-    /** All that is missing or different, also beyond the findings that are kept. */
+    /** Returns the number of missing or different values, including those beyond the limit on findings. */
     public long wrong() {
         return wrong.sum();
     }
 
     /**
-     * Returns when all keys are compared.
+     * Checks all keys and blocks until finished.
      *
-     * @param ring for replicas: where each key should be
-     * @return differences by key; at most 10,000
+     * @param ring locates the replicas of each key
+     * @return at most 10,000 findings, sorted by key
      */
     public List<Finding> run(Ring ring) throws InterruptedException {
         for (Map.Entry<ByteString, AckFile.Expected> one : acknowledged.keys().entrySet()) {
@@ -91,7 +93,7 @@ public final class Verifier {
             if (replicas) {
                 RequestOptions local = request.at(Level.LOCAL);
                 for (Member member : ring.replicas(ring.partitionOf(key.toByteArray()))) {
-                    // After the read at the cluster's level, which may have repaired a replica.
+                    // Runs after the read at the requested level, which may trigger read repair.
                     all = all.thenCompose(_ -> read(
                             client.getFromAsync(member.getStoreId(), key, local),
                             key,
@@ -134,8 +136,8 @@ public final class Verifier {
                     key,
                     Kind.DIFFERENT,
                     node,
-                    "version " + found.version() + " has another value than version " + expected.version()
-                            + " that was acknowledged"));
+                    "version " + found.version() + " has a different value from the acknowledged version "
+                            + expected.version()));
         }
     }
 

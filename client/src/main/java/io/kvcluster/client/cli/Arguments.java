@@ -12,23 +12,24 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Arguments as they were typed. Java decodes them by the locale and puts the same sign for each byte that the locale does not
- * know: where it has none (cron, containers), two keys would be one. The kernel has kept the bytes.
+ * Recovers the exact command-line arguments from {@code /proc}. The JVM decodes arguments with the locale's charset and
+ * replaces each undecodable byte with U+FFFD. Without a locale (cron, containers), two different keys could therefore
+ * become the same key.
  */
 final class Arguments {
     private static final Path TYPED = Path.of("/proc/self/cmdline");
 
     private Arguments() {}
 
-    /** @throws IllegalArgumentException naming an argument that is no text of the locale's encoding */
+    /** @throws IllegalArgumentException if an argument is not valid in the locale's charset */
     static String[] exact(String[] decoded) {
         Charset locale = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
         return exact(decoded, typed(), locale);
     }
 
     /**
-     * @param typed the program's whole command line, each word with a zero byte behind it; empty where it is not known
-     * @param locale ASCII says nothing about the bytes beyond it: they are taken for UTF-8
+     * @param typed the whole command line as NUL-terminated words; empty if unavailable
+     * @param locale the locale's charset; US-ASCII is treated as UTF-8
      */
     static String[] exact(String[] decoded, byte[] typed, Charset locale) {
         List<byte[]> words = words(typed);
@@ -38,9 +39,8 @@ final class Arguments {
                 byte[] word = words.get(words.size() - decoded.length + i);
                 exact[i] = decode(word, locale.equals(StandardCharsets.US_ASCII) ? StandardCharsets.UTF_8 : locale, i);
             } else if (decoded[i].indexOf('\ufffd') >= 0) {
-                throw new IllegalArgumentException(
-                        "argument " + (i + 1) + " (" + decoded[i]
-                                + ") has characters that the locale does not know: set LC_ALL=C.UTF-8, or give it with --base64");
+                throw new IllegalArgumentException("argument " + (i + 1) + " (" + decoded[i]
+                        + ") has characters that the locale cannot decode: set LC_ALL=C.UTF-8, or use --base64");
             } else {
                 exact[i] = decoded[i];
             }
@@ -53,8 +53,8 @@ final class Arguments {
             return charset.newDecoder().decode(ByteBuffer.wrap(word)).toString();
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException(
-                    "argument " + (index + 1) + " is no " + charset + ": its bytes are "
-                            + HexFormat.of().formatHex(word) + ". Keys and values of any bytes are given with --base64",
+                    "argument " + (index + 1) + " is not valid " + charset + ": its bytes are "
+                            + HexFormat.of().formatHex(word) + ". Use --base64 for binary keys and values",
                     e);
         }
     }

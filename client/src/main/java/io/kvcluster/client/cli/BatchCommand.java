@@ -25,12 +25,13 @@ import picocli.CommandLine.Parameters;
         name = "batch",
         mixinStandardHelpOptions = true,
         description = {
-            "Does the operations of a file, one JSON object a line:",
+            "Run the get, put and delete operations in a file.",
+            "The file has one JSON object per line:",
             "  {\"op\": \"put\", \"key\": \"a\", \"value\": \"1\", \"ttl\": \"60s\"}   (ttl is optional)",
             "  {\"op\": \"get\", \"key\": \"a\"}",
             "  {\"op\": \"delete\", \"key\": \"a\"}",
-            "With \"ifVersion\": N a put or delete is done only if the key has this version; 0: only if it has no value.",
-            "No transaction: each ends on its own. Operations of one key happen in their order."
+            "With \"ifVersion\": N, a put or delete is applied only if the key has version N. Version 0 means that the key has no value.",
+            "A batch is not a transaction: each operation succeeds or fails independently. Operations on the same key run in file order."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class BatchCommand implements Callable<Integer> {
@@ -48,7 +49,7 @@ final class BatchCommand implements Callable<Integer> {
     @Mixin
     private ExitCodeOption exitCodes;
 
-    @Parameters(paramLabel = "FILE", description = "- is standard input.")
+    @Parameters(paramLabel = "FILE", description = "File with up to 100,000 operations, or - for standard input.")
     private String file;
 
     @Override
@@ -58,13 +59,13 @@ final class BatchCommand implements Callable<Integer> {
             throw new IOException(file + " has no operations");
         }
         try (KvClient client = connection.open()) {
-            // The ring spares hops: wait for it, but work without.
+            // Wait for the ring to avoid extra hops. The batch also works without it.
             var _ = client.awaitRing(connection.timeout().dividedBy(2));
             List<BatchOutcome> outcomes = client.conditionalBatch(items, connection.options(consistency.level()));
             print(items, outcomes);
             if (Deletes.keepsSiblings(client.ring()) && items.stream().anyMatch(BatchItem.Delete.class::isInstance)) {
                 output.complain(
-                        "warning: this cluster keeps concurrent values, so a delete in a batch does not remove existing ones. Use kv delete");
+                        "warning: this cluster keeps siblings, so a delete in a batch does not remove existing values. Use kv delete instead");
             }
             int worst = outcomes.stream()
                     .filter(each -> each.mismatch().isEmpty() && !(each.outcome() instanceof GetOutcome.NotFound))

@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Queries of the commands that show the cluster. */
+/** Queries and formatting shared by the commands that display cluster state. */
 final class ClusterQueries {
     private ClusterQueries() {}
 
-    /** @throws Errors.CommandFailure when no node answers, or there is no ring yet */
+    /** @throws Errors.CommandFailure if no node responds or the cluster has no ring yet */
     static ClusterView of(KvClient client, ConnectionOptions connection) {
         GetNodesResponse nodes = nodes(client, connection);
         Optional<Ring> ring = client.ring();
@@ -30,10 +30,10 @@ final class ClusterQueries {
             ring = client.awaitRing(connection.timeout());
         }
         return new ClusterView(
-                ring.orElseThrow(() -> new Errors.CommandFailure(
-                        ExitCode.FAILED,
-                        "the cluster has no ring yet: the operator makes it when all members have reported. "
-                                + "See: kubectl get kvclusters")),
+                ring.orElseThrow(
+                        () -> new Errors.CommandFailure(
+                                ExitCode.FAILED,
+                                "the cluster has no ring yet: the operator creates it after all members have reported. See: kubectl get kvclusters")),
                 nodes.getNodesList(),
                 nodes.getAsked());
     }
@@ -46,7 +46,12 @@ final class ClusterQueries {
         };
     }
 
-    /** The same question to each node that is up, at once. @param question by store id @return answers by the nodes' names */
+    /**
+     * Sends a request to all nodes that are up, in parallel.
+     *
+     * @param question sends the request to the node with the given store ID
+     * @return the responses by node name
+     */
     static <R> Map<String, KvClient.Answer<R>> askAllUp(
             List<NodeView> nodes, Function<String, CompletableFuture<KvClient.Answer<R>>> question) {
         Map<String, CompletableFuture<KvClient.Answer<R>>> asked = new LinkedHashMap<>();

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A ring with the state of its members, as one node sees it.
+ * The ring and the state of its members, as reported by one node.
  *
- * @param asked the node that gave the answer
+ * @param asked the name of the reporting node
  */
 record ClusterView(Ring ring, List<NodeView> nodes, String asked) {
 
@@ -28,13 +28,13 @@ record ClusterView(Ring ring, List<NodeView> nodes, String asked) {
                 .count();
     }
 
-    /** Partitions with fewer replicas up than they have. */
+    /** Returns the number of partitions with at least one replica down. */
     long degraded() {
         return count(
                 partition -> upReplicas(partition) < ring.replicas(partition).size());
     }
 
-    /** Partitions without a majority: no reads and writes at quorum. */
+    /** Returns the number of partitions that cannot serve quorum reads and writes because a majority is not up. */
     long withoutMajority() {
         return count(partition -> upReplicas(partition) < ring.majority(partition));
     }
@@ -47,7 +47,7 @@ record ClusterView(Ring ring, List<NodeView> nodes, String asked) {
                 .toList();
     }
 
-    /** Partitions in which full disks leave too few replicas for a write at quorum. */
+    /** Returns the number of partitions in which full disks leave too few replicas for a quorum write. */
     long withoutSpace() {
         List<String> full = fullDisks();
         return count(partition -> {

@@ -4,21 +4,22 @@ import io.kvcluster.client.Condition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The condition of a write; one at most. */
+/** The mutually exclusive options that make a write conditional. */
 final class ConditionOptions {
     @Option(
             names = "--if-version",
             paramLabel = "VERSION",
-            description = "Only if the key still has this version; 0: only if it has no value.")
+            description =
+                    "Write only if the key has this version. Version 0 means that the key has no value. Conditional writes always use level strong.")
     private @Nullable String version;
 
-    @Option(names = "--if-absent", description = "Only if the key has no value.")
+    @Option(names = "--if-absent", description = "Write only if the key has no value.")
     private boolean absent;
 
-    @Option(names = "--if-exists", description = "Only if the key has a value.")
+    @Option(names = "--if-exists", description = "Write only if the key has a value.")
     private boolean exists;
 
-    /** @throws IllegalArgumentException when the version is none */
+    /** @throws IllegalArgumentException if the version is not an unsigned 64-bit integer */
     Condition condition() {
         String given = version;
         if (given == null) {
@@ -28,7 +29,7 @@ final class ConditionOptions {
             return new Condition.Version(Long.parseUnsignedLong(given.strip()));
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("--if-version is '" + given
-                    + "', but must be the version that an answer showed, or 0. In JSON, read .versionString");
+                    + "', but must be a version from an earlier response, or 0. In JSON, read .versionString");
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
-/** From arguments to values. */
+/** Converters from command-line arguments to option values. */
 final class Converters {
     private Converters() {}
 
@@ -34,7 +34,7 @@ final class Converters {
             return Charset.forName(text);
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException("'" + text
-                    + "' is no encoding that is known here; for example UTF-8, UTF-16, windows-1252, Shift_JIS");
+                    + "' is not a supported encoding; examples are UTF-8, UTF-16, windows-1252 and Shift_JIS");
         }
     }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-@Command(name = "delete", mixinStandardHelpOptions = true, description = "Removes a key, or all keys with a prefix.")
+@Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a key, or all keys with a prefix.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class DeleteCommand implements Callable<Integer> {
     @Mixin
@@ -33,26 +33,27 @@ final class DeleteCommand implements Callable<Integer> {
     @Mixin
     private ExitCodeOption exitCodes;
 
-    @Parameters(paramLabel = "KEY", description = "1 to 4096 bytes.")
+    @Parameters(paramLabel = "KEY", description = "The key (1 to 4096 bytes), or the prefix if --prefix is set.")
     private String key;
 
-    @Option(names = "--base64", description = "KEY is base64.")
+    @Option(names = "--base64", description = "Decode KEY from base64.")
     private boolean base64;
 
     @Option(
             names = "--prefix",
             converter = PrefixFlag.class,
-            description = "Removes every key that begins with KEY. This is not atomic.")
+            description = "Delete every key that starts with KEY. The deletion is not atomic.")
     private boolean prefix;
 
-    @Option(names = "--dry-run", description = "With --prefix: lists the keys and removes nothing.")
+    @Option(names = "--dry-run", description = "With --prefix, list the keys without deleting them.")
     private boolean dryRun;
 
     @Option(
             names = "--context",
             paramLabel = "BASE64",
             defaultValue = "",
-            description = "The context of the answer that this delete builds on.")
+            description =
+                    "Causal context from an earlier response. If the cluster keeps siblings, only the values that it covers are deleted. Default: delete all current values.")
     private String context;
 
     @ArgGroup
@@ -65,7 +66,7 @@ final class DeleteCommand implements Callable<Integer> {
                 connection.options(consistency.level()).after(ByteString.copyFrom(Outcomes.bytes(context, true)));
         Condition condition = only == null ? null : only.condition();
         if (dryRun && !prefix) {
-            throw new IllegalArgumentException("--dry-run needs --prefix");
+            throw new IllegalArgumentException("--dry-run requires --prefix");
         }
         if (prefix && name.isEmpty()) {
             throw new IllegalArgumentException(

@@ -28,7 +28,7 @@ final class Deletes {
         return ring.isEmpty() || keepsSiblings(ring);
     }
 
-    /** Whether a write replaces only the values that its context covers. */
+    /** Returns whether the ring's conflict policy makes a write replace only the values that its context covers. */
     static boolean keepsSiblings(Optional<Ring> ring) {
         return ring.map(known -> known.defaults().getConflictResolution())
                 .filter(Set.of("Siblings", "Custom")::contains)
@@ -44,7 +44,7 @@ final class Deletes {
             case GetOutcome.NotFound(ByteString context) -> client.deleteAsync(key, options.after(context));
             case GetOutcome.Failed(String reason, String message, boolean retryable) ->
                 CompletableFuture.completedFuture(new WriteOutcome.NotApplied(
-                        reason, "its values could not be read first: " + message, retryable));
+                        reason, "failed to read its current values: " + message, retryable));
         });
     }
 }

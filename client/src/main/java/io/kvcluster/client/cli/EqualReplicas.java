@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** {@code kv verify --equal}: whether all replicas hold the same, by the roots of their trees. */
+/** Implements {@code kv verify --equal}: compares the Merkle tree roots of all replicas. */
 final class EqualReplicas {
     private static final long LOOK_AGAIN_MILLIS = 50;
     private static final int MOST_KEYS = 50;
@@ -36,10 +36,11 @@ final class EqualReplicas {
     }
 
     /**
-     * What is on its way needs a moment to arrive, so it is looked at until all are equal.
+     * Polls until all replicas are equal, because writes in flight cause brief differences.
      *
-     * @param limit of that
-     * @param keys those that differ are named too
+     * @param limit the maximum time to wait
+     * @param keys whether to list the keys that differ
+     * @return the exit code
      */
     int call(Duration limit, boolean keys) throws IOException, InterruptedException {
         ClusterView cluster = ClusterQueries.of(client, connection);
@@ -63,7 +64,8 @@ final class EqualReplicas {
 
     private List<ReplicaComparison.Difference> compared(Set<Integer> partitions)
             throws IOException, InterruptedException {
-        Ring ring = client.ring().orElseThrow(() -> new IOException("no ring from " + connection.serversText()));
+        Ring ring =
+                client.ring().orElseThrow(() -> new IOException("no ring received from " + connection.serversText()));
         ReplicaComparison comparison =
                 new ReplicaComparison(client, ring, connection.options(io.kvcluster.client.Level.LOCAL));
         List<ReplicaComparison.Difference> found = new ArrayList<>();
@@ -114,11 +116,12 @@ final class EqualReplicas {
                             : all + ": " + differing.size() + " differ after " + Units.duration(after) + ": "
                                     + differing);
             if (!silent.isEmpty()) {
-                out.println("not told by " + String.join(", ", silent));
+                out.println("no response from " + String.join(", ", silent));
             }
         });
         if (!differing.isEmpty()) {
-            output.hint("Replicas are made equal by themselves; kv repair does it at once. Which keys: --replicas");
+            output.hint(
+                    "Anti-entropy repair fixes differences automatically; kv repair starts it now. To list the keys, add --replicas");
         }
     }
 }

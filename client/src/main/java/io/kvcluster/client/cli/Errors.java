@@ -9,7 +9,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 
-/** Reports errors that end a command early, as a sentence. */
+/** Maps the exception that aborted a command to an error message and an exit code. */
 final class Errors {
     private Errors() {}
 
@@ -21,7 +21,7 @@ final class Errors {
             }
             case InvalidPathException path -> {
                 err.println("kv: the file name '" + path.getInput()
-                        + "' cannot be used with this locale: set LC_ALL=C.UTF-8 or another one with UTF-8");
+                        + "' cannot be encoded in this locale: set LC_ALL=C.UTF-8 or another UTF-8 locale");
                 return ExitCode.USAGE;
             }
             case IllegalArgumentException _ -> {
@@ -30,19 +30,19 @@ final class Errors {
             }
             case NoSuchFileException file -> err.println("kv: no such file: " + file.getFile());
             case FileNotFoundException file -> err.println("kv: " + file.getMessage());
-            case AccessDeniedException file -> err.println("kv: not allowed to open " + file.getFile());
-            case FileAlreadyExistsException file -> err.println("kv: " + file.getFile() + " exists already");
+            case AccessDeniedException file -> err.println("kv: permission denied: " + file.getFile());
+            case FileAlreadyExistsException file -> err.println("kv: " + file.getFile() + " already exists");
             case IOException _ -> err.println("kv: " + e.getMessage());
             case InterruptedException _ -> err.println("kv: interrupted");
             default -> {
-                err.println("kv: an error of this program itself; please report it");
+                err.println("kv: internal error; please report it with this stack trace");
                 e.printStackTrace(err);
             }
         }
         return ExitCode.FAILED;
     }
 
-    /** Ends the command with a sentence and an exit code. */
+    /** Aborts a command with a message and an exit code. */
     static final class CommandFailure extends RuntimeException {
         private static final long serialVersionUID = 1;
         private final int exitCode;

@@ -7,10 +7,10 @@ import picocli.CommandLine.Option;
 final class ExitCodeOption {
     @Option(
             names = "--detailed-exit-codes",
-            description = "Exit with 4 instead of 1 if the key has no value or a condition does not hold.")
+            description = "Exit with 4 instead of 1 if the key has no value or a condition is not met.")
     private boolean detailed;
 
-    /** The exit code for a key without a value, or a condition that does not hold. */
+    /** Returns the exit code for a key without a value or a condition that is not met. */
     int negative() {
         return detailed ? ExitCode.NEGATIVE : ExitCode.FAILED;
     }

@@ -29,11 +29,9 @@ import picocli.CommandLine.Spec;
         name = "export",
         mixinStandardHelpOptions = true,
         description = {
-            "Writes every key and its value as JSON lines, which kv import reads.",
-            "An export is not a snapshot. It includes every write that was acknowledged at quorum before it started, unless",
-            "the key changed since. If it is interrupted, continue with --resume.",
-            "With --consistency local, it needs no quorum or leader: it exports what the reachable replicas store and",
-            "reports what may be missing."
+            "Export all keys and values as JSON Lines, for kv import.",
+            "An export is not a snapshot. It includes every write that was acknowledged at quorum before it started, unless the key has changed since. If it is interrupted, continue with --resume.",
+            "With --consistency local, no quorum or leader is needed: the command exports the data of the reachable replicas and reports the data that may be missing."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ExportCommand implements Callable<Integer> {
@@ -48,7 +46,8 @@ final class ExportCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "Must not exist, but with --resume. One that ends in .gz is packed; - is standard output.")
+            description =
+                    "Output file, or - for standard output. It must not exist unless --resume is set. A name that ends in .gz enables gzip compression.")
     private String file;
 
     @Option(
@@ -59,7 +58,7 @@ final class ExportCommand implements Callable<Integer> {
                     "Consistency level of the reads; local exports from surviving replicas. Default: ${DEFAULT-VALUE}.")
     private Level level;
 
-    @Option(names = "--resume", description = "Goes on after an earlier export into FILE that was cut off.")
+    @Option(names = "--resume", description = "Resume an interrupted export to FILE.")
     private boolean resume;
 
     @Override
@@ -76,12 +75,12 @@ final class ExportCommand implements Callable<Integer> {
                 exporter.run(ring);
             } catch (IOException e) {
                 throw new IOException(
-                        e.getMessage() + "\n" + Units.count(exporter.exported()) + " keys are written to "
+                        e.getMessage() + "\n" + Units.count(exporter.exported()) + " keys were written to "
                                 + (file.equals("-") ? "standard output" : file)
                                 + (file.equals("-")
                                         ? ""
-                                        : "; go on with: kv export --resume " + file + " --consistency " + level.label()
-                                                + " " + connection.arguments()),
+                                        : "; resume with: kv export --resume " + file + " --consistency "
+                                                + level.label() + " " + connection.arguments()),
                         e);
             }
             report(exporter, begin);
@@ -93,7 +92,7 @@ final class ExportCommand implements Callable<Integer> {
         if (file.equals("-")) {
             if (resume) {
                 throw new ParameterException(
-                        spec.commandLine(), "--resume needs a file: what standard output was given is gone");
+                        spec.commandLine(), "--resume requires a file: an export to standard output cannot be resumed");
             }
             return ExportFile.into(output.stream());
         }
@@ -101,8 +100,7 @@ final class ExportCommand implements Callable<Integer> {
             return ExportFile.open(Path.of(file), resume);
         } catch (FileAlreadyExistsException e) {
             throw new IOException(
-                    file
-                            + " exists already: add --resume to go on with an export that was cut off, or name another file",
+                    file + " already exists: add --resume to continue an interrupted export, or choose another file",
                     e);
         }
     }
@@ -147,6 +145,6 @@ final class ExportCommand implements Callable<Integer> {
                 out.println(Units.count(exporter.withSiblings()) + " keys have several values (siblings)");
             }
         });
-        output.hint("Into another cluster: kv import " + file + " --acked imported.log --server HOST:PORT");
+        output.hint("To load it into another cluster: kv import " + file + " --acked imported.log --server HOST:PORT");
     }
 }

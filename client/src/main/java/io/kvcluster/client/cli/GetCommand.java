@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
         name = "get",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints the value of a key.",
-            "On a terminal as a line of text, binary values as base64; into a file or another program the bytes themselves."
+            "Print the value of a key.",
+            "On a terminal, the value is printed as a line of text, or as base64 if it is binary. A file or a pipe receives the exact bytes."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class GetCommand implements Callable<Integer> {
@@ -41,16 +41,16 @@ final class GetCommand implements Callable<Integer> {
     @Mixin
     private ExitCodeOption exitCodes;
 
-    @Parameters(paramLabel = "KEY", description = "1 to 4096 bytes.")
+    @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes.")
     private String key;
 
-    @Option(names = "--base64", description = "KEY is base64.")
+    @Option(names = "--base64", description = "Decode KEY from base64.")
     private boolean base64;
 
     @Option(
             names = "--to-file",
             paramLabel = "FILE",
-            description = "Writes the value's bytes to FILE; - is standard output.")
+            description = "Write the exact bytes of the value to FILE, or to standard output if FILE is -.")
     private @Nullable String file;
 
     @Override
@@ -73,7 +73,7 @@ final class GetCommand implements Callable<Integer> {
         }
     }
 
-    /** @return whether the value has gone where it should, and nothing else may go to standard output */
+    /** @return true if the value was written and nothing else may be printed to standard output */
     private boolean writeBytes(byte[] value) throws IOException {
         String to = file;
         Optional<OutputStream> bytes = "-".equals(to) ? Optional.of(output.stream()) : output.bytes();
@@ -100,8 +100,9 @@ final class GetCommand implements Callable<Integer> {
                 + found.servedBy().level().label() + ", by "
                 + found.servedBy().node());
         if (!found.siblings().isEmpty()) {
-            output.hint(found.siblings().size()
-                    + " concurrent values; all with -o json. A put with --context of this answer replaces them.");
+            output.hint(
+                    found.siblings().size()
+                            + " concurrent values (siblings). Use -o json to list them and get their context; a put with that --context replaces them.");
         }
     }
 }

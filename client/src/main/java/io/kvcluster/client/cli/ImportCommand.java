@@ -32,18 +32,16 @@ import picocli.CommandLine.Parameters;
         name = "import",
         mixinStandardHelpOptions = true,
         description = {
-            "Stores all records of a file, and writes down what was acknowledged.",
-            "Read are JSON ({\"key\": \"…\", \"value\": \"…\"}, one a line or in an array; also \"ttl\": \"60s\", and",
-            "\"encoding\": \"base64\"), CSV with the columns key and value, exports of Consul (consul kv export), etcd",
-            "(etcdctl get --prefix -w json) and Redis (redis-dump), and Debian package indexes; each also packed by gzip.",
-            "Which it is, the content tells: --dry-run shows how it is understood.",
+            "Import records from a file.",
+            "The format is detected from the content; --dry-run shows how the file is parsed. Supported formats, optionally gzip-compressed:",
+            "- JSON objects such as {\"key\": \"a\", \"value\": \"1\"}, one per line or in an array, with optional \"ttl\": \"60s\" and \"encoding\": \"base64\"",
+            "- CSV with the columns key and value",
+            "- exports of Consul (consul kv export), etcd (etcdctl get --prefix -w json) and Redis (redis-dump)",
+            "- Debian package indexes",
             "",
-            "A file is read through before anything is stored, and refused when a record cannot be kept. Of several records",
-            "of one key the last counts.",
+            "A regular file is validated before the first write, and rejected if any record is invalid. If a key occurs several times, the last record wins.",
             "",
-            "A record that is not applied, because a node is down or overloaded, is tried again until --give-up-after.",
-            "So is one whose outcome is unknown: to put the same value twice changes nothing, unless somebody else writes",
-            "the same key meanwhile; then use --no-retry-unknown. Records that stay unknown go to FILE.unknown."
+            "A write that is not applied because a node is down or overloaded is retried until --give-up-after has passed. Writes with an unknown outcome are also retried. This is safe unless another client writes the same keys; in that case, use --no-retry-unknown."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ImportCommand implements Callable<Integer> {
@@ -55,7 +53,7 @@ final class ImportCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(paramLabel = "FILE", description = "- is standard input.")
+    @Parameters(paramLabel = "FILE", description = "Input file, or - for standard input.")
     private String file;
 
     @Mixin
@@ -63,31 +61,38 @@ final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--dry-run",
-            description = "Reads all, shows the first records as they are understood, stores nothing.")
+            description = "Validate the input and print the first 10 parsed records without writing them.")
     private boolean dryRun;
 
     @Option(
             names = {"-c", "--consistency"},
             paramLabel = "LEVEL",
             defaultValue = "quorum",
-            description = "Default: ${DEFAULT-VALUE}.")
+            description = "Consistency level of the writes. Default: ${DEFAULT-VALUE}.")
     private Level level;
 
     @Option(
             names = "--acked",
             paramLabel = "FILE",
-            description = "A line for each acknowledged key, with its version and the SHA-256 of its value.")
+            description =
+                    "Log each acknowledged key to FILE, with its version and the SHA-256 of its value, for --resume and kv verify. Writes whose outcome remains unknown are logged to FILE.unknown.")
     private @Nullable Path acked;
 
-    @Option(
-            names = "--resume",
-            description = "Goes on after an earlier run with the same --acked: skips what it acknowledged.")
+    @Option(names = "--resume", description = "Resume an earlier import: skip the records that its --acked file lists.")
     private boolean resume;
 
-    @Option(names = "--concurrency", defaultValue = "64", description = "Puts in flight. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--concurrency",
+            defaultValue = "64",
+            description = "Maximum number of writes in flight, 1 to 10000. Default: ${DEFAULT-VALUE}.",
+            paramLabel = "N")
     private int concurrency;
 
-    @Option(names = "--give-up-after", defaultValue = "10m", description = "For one record. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--give-up-after",
+            defaultValue = "10m",
+            description = "How long to retry each record. Default: ${DEFAULT-VALUE}.",
+            paramLabel = "TIME")
     private Duration giveUpAfter;
 
     @Option(
@@ -95,7 +100,7 @@ final class ImportCommand implements Callable<Integer> {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Puts again what ended unknown. On by default.")
+            description = "Retry writes whose outcome is unknown. Default: enabled.")
     private boolean retryUnknown;
 
     @Override
@@ -135,7 +140,7 @@ final class ImportCommand implements Callable<Integer> {
     private void refuseToOverwrite() throws IOException {
         if (acked != null && !resume && Files.exists(acked)) {
             throw new IOException("--acked " + acked
-                    + " exists already: add --resume to go on after the run that wrote it, or name another file");
+                    + " already exists: add --resume to continue that import, or choose another file");
         }
     }
 
@@ -145,7 +150,7 @@ final class ImportCommand implements Callable<Integer> {
                 RecordSource source = input.records(in, reading.options());
                 ProgressLine _ = ProgressLine.start(
                         output.err(),
-                        () -> Units.progress(in.fraction()) + Units.count(survey.records()) + " records looked at")) {
+                        () -> Units.progress(in.fraction()) + Units.count(survey.records()) + " records validated")) {
             survey.read(source);
             source.warnings().forEach(this::warn);
             return survey;
@@ -167,12 +172,11 @@ final class ImportCommand implements Callable<Integer> {
             } catch (IOException e) {
                 throw input.problem(
                         e,
-                        "Of the records before it "
-                                + Units.count(importer.progress().acknowledged()) + " are stored.");
+                        "Records stored before this error: "
+                                + Units.count(importer.progress().acknowledged()) + ".");
             }
             if (!input.isFile()) {
-                source.warnings()
-                        .forEach(this::warn); // a file was surveyed, and its warnings printed, before the first write
+                source.warnings().forEach(this::warn); // A file's warnings were already printed during validation.
             }
             if (importer.expired() > 0) {
                 warn(Units.count(importer.expired()) + " records have expired and were skipped");
@@ -247,8 +251,9 @@ final class ImportCommand implements Callable<Integer> {
                     Units.bytes(progress.acknowledgedBytes()));
             out.println("read as " + form);
             if (progress.skipped() > 0) {
-                out.println(Units.count(progress.skipped())
-                        + " skipped: acknowledged by an earlier run, or followed by a later record of the key");
+                out.println(
+                        Units.count(progress.skipped())
+                                + " skipped: acknowledged by an earlier run, or superseded by a later record with the same key");
             }
             out.printf(
                     "%s failed, %s unknown, %s retries%n",
@@ -269,11 +274,11 @@ final class ImportCommand implements Callable<Integer> {
     private void next(ImportProgress progress) {
         String server = " --server " + connection.serversText();
         if (progress.failed() + progress.unknown() > 0 && acked != null) {
-            output.hint("Try the rest again: kv import --resume --acked " + acked + " …" + server);
+            output.hint("To retry the remaining records: kv import --resume --acked " + acked + " …" + server);
         } else if (acked != null) {
-            output.hint("Read everything back: kv verify --acked " + acked + server);
+            output.hint("To verify the import: kv verify --acked " + acked + server);
         } else if (progress.acknowledged() > 0) {
-            output.hint("With --acked FILE, kv verify can read everything back later.");
+            output.hint("To verify an import later with kv verify, run it with --acked FILE.");
         }
     }
 }

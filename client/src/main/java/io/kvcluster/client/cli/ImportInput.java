@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** The input of an import. A file is read twice: first to see whether all of it can be read. A pipe can be read only once. */
+/**
+ * The input of an import. A regular file is read twice, the first time to validate it. A pipe can be read only once.
+ */
 final class ImportInput implements Closeable {
     private final String name;
     private final String file;
@@ -21,7 +23,7 @@ final class ImportInput implements Closeable {
         this.copied = copied;
     }
 
-    /** @param twice it must be readable twice: a pipe is written to a temporary file first */
+    /** @param twice whether the input must be readable twice; a pipe is then copied to a temporary file */
     static ImportInput of(String file, boolean twice) throws IOException {
         String name = file.equals("-") ? "standard input" : file;
         if (!twice || isFile(file)) {
@@ -33,13 +35,13 @@ final class ImportInput implements Closeable {
         } catch (IOException e) {
             Files.deleteIfExists(copy);
             throw new IOException(
-                    "--resume needs " + name + " twice, but it could not be kept in " + copy + ": " + e.getMessage(),
+                    "--resume must read " + name + " twice, but failed to copy it to " + copy + ": " + e.getMessage(),
                     e);
         }
         return new ImportInput(name, copy.toString(), true);
     }
 
-    /** Whether it can be read again from its begin. */
+    /** Returns whether the input can be read more than once. */
     boolean isFile() {
         return isFile(file);
     }
@@ -56,7 +58,7 @@ final class ImportInput implements Closeable {
         return RecordSource.open(in, name, options);
     }
 
-    /** Reports an unreadable input, and how many of its records were imported. */
+    /** Adds the input's name and the number of stored records to a read error. */
     IOException problem(IOException e, String stored) {
         String what = String.valueOf(e.getMessage());
         return new IOException((what.startsWith("line ") ? name + " " : "") + what + "\n" + stored, e);

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A preview of an import: the first records as they were understood. */
+/** Implements {@code kv import --dry-run}: counts the records and prints the first few. */
 final class ImportPreview {
     private static final int SHOWN = 10;
     private static final int WIDTH = 60;

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file, or standard input, that tells how far it has been read. Read by one thread, asked by any. */
+/** A file or standard input that tracks its read position. One thread reads; any thread may query the progress. */
 final class Input extends FilterInputStream {
     private final long size;
     private volatile long position;
@@ -22,12 +22,12 @@ final class Input extends FilterInputStream {
         }
         Path path = Path.of(file);
         if (Files.isDirectory(path)) {
-            throw new IOException(file + " is a directory; a file with records is expected");
+            throw new IOException(file + " is a directory, but must be a file with records");
         }
         return new Input(Files.newInputStream(path), Files.size(path));
     }
 
-    /** 0..1, or negative when the size is not known. */
+    /** Returns the fraction read so far (0 to 1), or a negative number if the size is unknown. */
     double fraction() {
         return size <= 0 ? -1 : (double) position / size;
     }

@@ -9,19 +9,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options for facts about a file with records that the file does not contain itself. */
+/** The options that control how an input file is parsed. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class InputOptions {
     @Option(
             names = "--format",
             defaultValue = "auto",
-            description = "auto (default: by the content), json, csv, consul, etcd, redis or debian-packages.")
+            description =
+                    "Input format: auto, json, csv, consul, etcd, redis or debian-packages. Default: auto, which detects the format from the content.",
+            paramLabel = "FORMAT")
     private InputFormat format;
 
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
-            description = "Of a text that is neither UTF-8 nor marked, for example windows-1252.")
+            description =
+                    "Character encoding of a file without a byte order mark, for example windows-1252. Default: UTF-8, unless UTF-16 or UTF-32 is detected.")
     private @Nullable Charset encoding;
 
     @Option(
@@ -29,8 +32,7 @@ final class InputOptions {
             paramLabel = "KIND",
             defaultValue = "text",
             description = {
-                "text (default); base64: each value is; json: what is no text (a list, an object, true, null) is",
-                "stored as its JSON text."
+                "How to interpret values: text, base64 (decode each value) or json (also accept arrays, objects, booleans and null, and store their JSON text). Default: ${DEFAULT-VALUE}."
             })
     private ReadOptions.Values values;
 
@@ -38,7 +40,8 @@ final class InputOptions {
             names = "--ignore",
             split = ",",
             paramLabel = "NAME",
-            description = "Members or columns to leave out; others without a meaning here are refused.")
+            description =
+                    "Comma-separated JSON fields or CSV columns to ignore. Any other unknown field or column is an error.")
     private @Nullable List<String> ignored;
 
     ReadOptions options() {

@@ -21,13 +21,12 @@ import picocli.CommandLine.Parameters;
         name = "keys",
         mixinStandardHelpOptions = true,
         description = {
-            "Lists the keys that begin with PREFIX, in byte order, one a line.",
-            "A key whose write was acknowledged at quorum before is in it. With -o json also binary keys and keys with line",
-            "breaks are exact."
+            "List the keys that start with a prefix.",
+            "Keys are printed in byte order, one per line. The list includes every key whose write was acknowledged at quorum before the command started. Use -o json for binary keys and keys with line breaks."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class KeysCommand implements Callable<Integer> {
-    /** The most that a node gives at once. */
+    /** The largest page that a node returns. */
     private static final int PAGE = 1000;
 
     @Mixin
@@ -36,16 +35,28 @@ final class KeysCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", defaultValue = "", description = "Default: every key.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            defaultValue = "",
+            description = "The prefix. Default: list all keys.")
     private String prefix;
 
-    @Option(names = "--base64", description = "PREFIX and --after are base64.")
+    @Option(names = "--base64", description = "Decode PREFIX and --after from base64.")
     private boolean base64;
 
-    @Option(names = "--after", paramLabel = "KEY", defaultValue = "", description = "Only what follows this key.")
+    @Option(
+            names = "--after",
+            paramLabel = "KEY",
+            defaultValue = "",
+            description = "List only the keys that sort after KEY.")
     private String after;
 
-    @Option(names = "--limit", paramLabel = "N", defaultValue = "0", description = "At most so many. Default: all.")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "Maximum number of keys to list. Default: 0 (no limit).")
     private long limit;
 
     @Override
@@ -57,7 +68,7 @@ final class KeysCommand implements Callable<Integer> {
             ByteString next = list(key -> output.out().println(KeyText.of(key)));
             output.out().flush();
             if (!next.isEmpty()) {
-                output.hint("More follow: --after " + KeyText.of(next));
+                output.hint("To list more keys, add --after " + KeyText.of(next));
             }
             return ExitCode.DONE;
         }
@@ -69,7 +80,7 @@ final class KeysCommand implements Callable<Integer> {
         return ExitCode.DONE;
     }
 
-    /** @return the last key that was given when the limit ended it, else empty */
+    /** @return the key after which to continue if the limit was reached, otherwise empty */
     private ByteString list(Consumer<ByteString> each) throws IOException {
         ByteString start = ByteString.copyFrom(Outcomes.bytes(prefix, base64));
         ByteString from = ByteString.copyFrom(Outcomes.bytes(after, base64));
@@ -80,7 +91,7 @@ final class KeysCommand implements Callable<Integer> {
                 KeyPage page = switch (client.keys(start, from, most, connection.timeout())) {
                     case KvClient.Answer.Got<KeyPage>(KeyPage got) -> got;
                     case KvClient.Answer.Failed<KeyPage>(String reason, String message) ->
-                        throw new IOException("the keys could not be listed: " + message + " [" + reason + "]");
+                        throw new IOException("failed to list keys: " + message + " [" + reason + "]");
                 };
                 page.keys().forEach(each);
                 left -= page.keys().size();

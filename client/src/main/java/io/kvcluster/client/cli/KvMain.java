@@ -19,22 +19,23 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code kv}. */
+/** The entry point of the {@code kv} command. */
 @Command(
         name = "kv",
         mixinStandardHelpOptions = true,
         versionProvider = KvMain.Version.class,
-        description = "Reads and writes a kvcluster, and shows how it is.",
+        description = "Read and write keys in a kvcluster, and inspect its state.",
         footer = {
             "",
-            "The server is --server, else $KV_SERVER, else localhost:50051.",
-            "Where a FILE is asked, - is standard input or output. A KEY or a VALUE is text as it stands, also @name.",
-            "Exit codes: 0 done, 1 failed, 2 usage, 3 unknown outcome (a write may have been applied).",
-            "With --detailed-exit-codes, 4: the key has no value, or a condition does not hold."
+            "The server address is taken from --server, then $KV_SERVER, then defaults to localhost:50051.",
+            "A FILE of - means standard input or output. KEY and VALUE are taken literally, even if they start with @.",
+            "A TIME or DURATION is an integer with a unit: ms, s, m, h or d.",
+            "Exit codes: 0 success, 1 failure, 2 usage error, 3 unknown outcome (a write may have been applied).",
+            "With --detailed-exit-codes, 4 means that the key has no value or a condition is not met."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class KvMain implements Runnable, BinaryOutput {
-    /** In the order of the help. */
+    /** The subcommands, in the order in which the help lists them. */
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     static {
@@ -53,6 +54,7 @@ public final class KvMain implements Runnable, BinaryOutput {
         COMMANDS.put("plan", PlanCommand.class);
         COMMANDS.put("repair", RepairCommand.class);
         COMMANDS.put("bench", BenchCommand.class);
+        COMMANDS.put("local", LocalCommand.class);
         COMMANDS.put("help", CommandLine.HelpCommand.class);
     }
 
@@ -61,18 +63,20 @@ public final class KvMain implements Runnable, BinaryOutput {
 
     private final @Nullable OutputStream bytes;
 
-    /** @param bytes takes values as they are; null where a person reads them */
+    /** @param bytes standard output for binary values; null if it is a terminal */
     KvMain(@Nullable OutputStream bytes) {
         this.bytes = bytes;
     }
 
-    /** Where values go byte by byte: a file or another program, not a terminal. */
     @Override
     public Optional<OutputStream> bytes() {
         return Optional.ofNullable(bytes);
     }
 
-    /** {@link System#console} asks for a terminal at both ends, which a pipe into this program has not. */
+    /**
+     * Returns whether standard output is a file or a pipe. {@link System#console} is only a fallback, because it also
+     * requires standard input to be a terminal.
+     */
     private static boolean bytesWanted() {
         try {
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();
@@ -104,7 +108,7 @@ public final class KvMain implements Runnable, BinaryOutput {
         System.exit(code);
     }
 
-    /** One command from its arguments to its exit code. */
+    /** Runs one command and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         return run(new KvMain(null), out, err, args);
     }
@@ -115,9 +119,9 @@ public final class KvMain implements Runnable, BinaryOutput {
         if (asked == null || asked == CommandLine.HelpCommand.class) {
             COMMANDS.forEach(kv::addSubcommand);
         } else {
-            kv.addSubcommand(args[0], asked); // to learn all of them takes longer than most commands do
+            kv.addSubcommand(args[0], asked); // Registering all subcommands would take longer than most commands run.
         }
-        kv.setExpandAtFiles(false); // @name is a value like any other
+        kv.setExpandAtFiles(false); // An argument such as @name is a literal value, not a file.
         kv.setOut(out);
         kv.setErr(err);
         kv.setCaseInsensitiveEnumValuesAllowed(true);
@@ -145,7 +149,7 @@ public final class KvMain implements Runnable, BinaryOutput {
         return ExitCode.USAGE;
     }
 
-    /** From the jar's manifest; a build from classes has none. */
+    /** Reads the version from the jar's manifest, which is absent when running from class files. */
     static final class Version implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {

@@ -8,7 +8,10 @@ import ch.qos.logback.core.ConsoleAppender;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Standard output belongs to results: warnings go to standard error, the rest nowhere. */
+/**
+ * Sends warnings and errors to standard error and disables other logging, so that standard output contains only
+ * results.
+ */
 final class Logs {
     private Logs() {}
 

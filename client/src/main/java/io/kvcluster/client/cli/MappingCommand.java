@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "mapping", mixinStandardHelpOptions = true, description = "Tells which nodes hold a key.")
+@Command(name = "mapping", mixinStandardHelpOptions = true, description = "Show the partition and replicas of a key.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class MappingCommand implements Callable<Integer> {
     @Mixin
@@ -28,10 +28,10 @@ final class MappingCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(paramLabel = "KEY", description = "1 to 4096 bytes; need not exist.")
+    @Parameters(paramLabel = "KEY", description = "The key, 1 to 4096 bytes. It does not have to exist.")
     private String key;
 
-    @Option(names = "--base64", description = "KEY is base64.")
+    @Option(names = "--base64", description = "Decode KEY from base64.")
     private boolean base64;
 
     @Override
@@ -73,10 +73,12 @@ final class MappingCommand implements Callable<Integer> {
                 KeyText.of(name), mapping.getPartition(), mapping.getRingEpoch());
         print(mapping.getReplicasList(), out);
         if (!mapping.getLeader().isEmpty()) {
-            out.printf("%s leads its group, which serves level strong%n", mapping.getLeader());
+            out.printf("%s leads its Raft group, which serves level strong%n", mapping.getLeader());
         }
         if (mapping.hasMove()) {
-            out.printf("it moves (%s), and will then be at%n", mapping.getMove().getPhase());
+            out.printf(
+                    "the partition is moving (%s) to these replicas:%n",
+                    mapping.getMove().getPhase());
             print(mapping.getMove().getReplicasList(), out);
         }
     }

@@ -12,7 +12,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "nodes", mixinStandardHelpOptions = true, description = "Lists the members as one node sees them.")
+@Command(
+        name = "nodes",
+        mixinStandardHelpOptions = true,
+        description = "List the members and their state, as reported by one node.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class NodesCommand implements Callable<Integer> {
     @Mixin
@@ -31,7 +34,7 @@ final class NodesCommand implements Callable<Integer> {
             if (nodes.getNodesCount() == 0) {
                 output.hint("No members yet: the cluster has no ring. See: kubectl get kvclusters");
             } else {
-                output.hint("As " + nodes.getAsked() + " sees it.");
+                output.hint("Reported by " + nodes.getAsked() + ".");
             }
             return ExitCode.DONE;
         }

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Asks the operator over HTTP. Its refusals are shown as it words them. */
+/** A client of the operator's HTTP API. The operator's error messages are passed on unchanged. */
 final class OperatorHttp {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -28,7 +28,10 @@ final class OperatorHttp {
         this.operator = operator;
     }
 
-    /** @param address HOST:PORT; anything else is refused */
+    /**
+     * @param address {@code HOST:PORT}, or a host alone for port 8080
+     * @throws IllegalArgumentException if the address is invalid
+     */
     static OperatorHttp at(String address) {
         return new OperatorHttp(Address.parse(address, 8080));
     }
@@ -48,12 +51,12 @@ final class OperatorHttp {
             }
             throw new CommandFailure(
                     answer.statusCode() == HttpURLConnection.HTTP_BAD_REQUEST ? ExitCode.USAGE : ExitCode.FAILED,
-                    body.path("detail").asText("the operator answers HTTP " + answer.statusCode()));
+                    body.path("detail").asText("the operator returned HTTP " + answer.statusCode()));
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILED,
-                    "the operator does not answer at " + operator + " ("
-                            + e.getClass().getSimpleName() + "); --operator or $KV_OPERATOR says where it is");
+                    "no response from the operator at " + operator + " ("
+                            + e.getClass().getSimpleName() + "); set its address with --operator or $KV_OPERATOR");
         }
     }
 
@@ -63,7 +66,7 @@ final class OperatorHttp {
         } catch (JsonProcessingException e) {
             throw new CommandFailure(
                     ExitCode.FAILED,
-                    "what answers at " + operator + " is no operator of kvcluster: HTTP " + answer.statusCode());
+                    "the server at " + operator + " is not a kvcluster operator: HTTP " + answer.statusCode());
         }
     }
 }

@@ -16,7 +16,7 @@ import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.records.Bytes;
 import java.util.Base64;
 
-/** Outcomes of single operations: printed, as objects for programs, and as exit codes. */
+/** Converts the outcome of a single operation to text, JSON and an exit code. */
 final class Outcomes {
     private Outcomes() {}
 
@@ -54,7 +54,7 @@ final class Outcomes {
         return json;
     }
 
-    /** Returns the exit code. */
+    /** Prints the outcome of a conditional write and returns the exit code. */
     static int print(
             Output output,
             String what,
@@ -86,7 +86,7 @@ final class Outcomes {
         }
     }
 
-    /** Explains a mismatch if the condition is the current version, rounded. */
+    /** Prints a hint if the expected version looks like the current version rounded to a double. */
     static void explainRounding(Output output, Condition condition, long version) {
         if (condition instanceof Condition.Version(long expected)
                 && Math.abs(expected - version) <= Math.ulp((double) version)
@@ -96,7 +96,7 @@ final class Outcomes {
         }
     }
 
-    /** Whether a program that holds numbers as doubles could have printed it: exactly, or with 17 significant digits. */
+    /** Returns whether the version could be a double, printed exactly or with 17 significant digits. */
     private static boolean isRounded(long version) {
         return (long) (double) version == version || version % 10 == 0;
     }
@@ -129,7 +129,7 @@ final class Outcomes {
         }
     }
 
-    /** For people: the reason for a missing result, and a remedy. */
+    /** Prints the error and a remedy if the operation failed or found no value. */
     static void complain(Output output, String what, ByteString key, Outcome outcome) {
         String name = KeyText.of(key);
         switch (outcome) {
@@ -143,7 +143,7 @@ final class Outcomes {
             case WriteOutcome.Unknown(String reason, String message) ->
                 output.complain(
                         what + " '" + name + "' has an unknown outcome: it may have been applied, or may still be. "
-                                + message + " [" + reason + "]\nLook with: kv get -c quorum " + name);
+                                + message + " [" + reason + "]\nCheck with: kv get -c quorum " + name);
         }
     }
 
@@ -159,7 +159,7 @@ final class Outcomes {
     }
 
     private static String next(boolean retryable) {
-        return retryable ? "\nNothing is wrong with the request: try again, or see kv status" : "";
+        return retryable ? "\nThe error is temporary: retry, or check kv status" : "";
     }
 
     private static void siblings(ObjectNode json, GetOutcome.Found found) {

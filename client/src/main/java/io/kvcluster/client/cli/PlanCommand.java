@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
         name = "plan",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows what a change of a cluster would move, before it is made; it changes nothing.",
-            "It asks the operator over HTTP (kubectl port-forward deploy/RELEASE-operator 8080). Without a change: what is",
-            "left of the one under way."
+            "Preview the partition moves that a change would cause.",
+            "The command changes nothing. Without a proposed change, it shows the remaining moves of the current rebalance.",
+            "It queries the operator over HTTP, for example through kubectl port-forward deploy/RELEASE-operator 8080."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class PlanCommand implements Callable<Integer> {
@@ -37,31 +37,34 @@ final class PlanCommand implements Callable<Integer> {
             names = "--operator",
             paramLabel = "HOST:PORT",
             defaultValue = "${env:KV_OPERATOR:-localhost:8080}",
-            description = "The operator's HTTP port. Default: $KV_OPERATOR or localhost:8080.")
+            description = "HTTP address of the operator. Default: $KV_OPERATOR, or localhost:8080.")
     private String operator;
 
     @Option(
             names = "--cluster",
             paramLabel = "NAMESPACE/NAME",
-            description = "Which KvCluster, when the operator looks after more than one.")
+            description = "The KvCluster. Required if the operator manages more than one.")
     private @Nullable String cluster;
 
-    @Option(names = "--replicas", paramLabel = "N", description = "With so many members.")
+    @Option(names = "--replicas", paramLabel = "N", description = "Proposed number of members. Default: unchanged.")
     private @Nullable Integer replicas;
 
-    @Option(names = "--replication-factor", paramLabel = "N", description = "With so many copies of each key.")
+    @Option(
+            names = "--replication-factor",
+            paramLabel = "N",
+            description = "Proposed number of replicas per partition. Default: unchanged.")
     private @Nullable Integer replicationFactor;
 
     @Option(
             names = "--zones",
             paramLabel = "ZONE,…",
-            description = "Spread over these zones; those that the cluster has among them.")
+            description = "Proposed zones, which must include the current ones. Default: unchanged.")
     private @Nullable String zones;
 
     @Option(
             names = "--replace",
             paramLabel = "MEMBER,…",
-            description = "When these pods come back with an empty disk; by name or storeId.")
+            description = "Members to replace with an empty volume, by pod name or store ID.")
     private @Nullable String replace;
 
     @Mixin
@@ -76,7 +79,7 @@ final class PlanCommand implements Callable<Integer> {
         put(change, "replace", replace);
         JsonNode plan = OperatorHttp.at(operator).get(path(), change);
         output.result(plan, out -> print(plan, out));
-        output.hint("Nothing was begun. A change of the KvCluster begins it: kubectl scale kvc "
+        output.hint("Nothing was changed. To apply the plan, update the KvCluster: kubectl scale kvc "
                 + plan.path("cluster").asText() + " --replicas=N, or kubectl edit");
         return ExitCode.DONE;
     }
@@ -97,7 +100,7 @@ final class PlanCommand implements Callable<Integer> {
                 || !NAME.matcher(parts[1]).matches()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--cluster is '" + cluster + "' but must be NAMESPACE/NAME, as in default/demo");
+                    "--cluster is '" + cluster + "', but must be NAMESPACE/NAME, as in default/demo");
         }
         return "/clusters/" + parts[0] + "/" + parts[1] + "/plan";
     }
@@ -110,18 +113,18 @@ final class PlanCommand implements Callable<Integer> {
                 plan.path("ringEpoch").asLong(),
                 plan.path("goal").asText());
         out.printf(
-                "%d of %d partitions move, %d copies, about %s%n",
+                "%d of %d partitions move, %d replicas to copy, about %s%n",
                 plan.path("partitionsToMove").asInt(),
                 plan.path("partitions").asInt(),
                 plan.path("copies").asInt(),
                 Units.bytes(plan.path("bytes").asLong()));
         out.printf(
-                "on the way no partition has fewer than %d copies; %d distinct sets of members afterwards%n",
+                "every partition keeps at least %d replicas during the rebalance; %d distinct replica sets afterwards%n",
                 plan.path("lowestCopies").asInt(),
                 plan.path("distinctReplicaSets").asInt());
         if (plan.path("partitionsMoving").asInt() > 0) {
             out.printf(
-                    "%d partitions move already; they count as where they go%n",
+                    "%d partitions are already moving; the plan starts from their target replicas%n",
                     plan.path("partitionsMoving").asInt());
         }
         out.println();
@@ -136,11 +139,11 @@ final class PlanCommand implements Callable<Integer> {
         }
         table.print(out);
         for (JsonNode obstacle : plan.path("obstacles")) {
-            out.printf("%nit would be held up: %s%n", obstacle.asText());
+            out.printf("%nthe change would be blocked: %s%n", obstacle.asText());
         }
         if (plan.path("stale").asBoolean()) {
             out.printf(
-                    "%nthis may be over: the operator looked last at %s, %s%n",
+                    "%nthe plan may be stale: the operator last observed the cluster at %s, %s%n",
                     plan.path("observedAt").asText(), plan.path("staleBecause").asText());
         }
     }

@@ -108,8 +108,8 @@ final class PrefixDelete {
         return switch (client.keys(prefix, after, PAGE, options.timeout())) {
             case KvClient.Answer.Got<KeyPage>(KeyPage page) -> page;
             case KvClient.Answer.Failed<KeyPage>(String reason, String message) ->
-                throw new IOException("the keys could not be listed: " + message + " [" + reason + "]\n"
-                        + Units.count(deleted) + " keys were deleted");
+                throw new IOException("failed to list keys: " + message + " [" + reason + "]\n" + Units.count(deleted)
+                        + " keys were deleted");
         };
     }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "put", mixinStandardHelpOptions = true, description = "Stores a value under a key.")
+@Command(name = "put", mixinStandardHelpOptions = true, description = "Write a value to a key.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class PutCommand implements Callable<Integer> {
     @Spec
@@ -40,36 +40,37 @@ final class PutCommand implements Callable<Integer> {
     @Mixin
     private ExitCodeOption exitCodes;
 
-    @Parameters(index = "0", paramLabel = "KEY", description = "1 to 4096 bytes.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 4096 bytes.")
     private String key;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "VALUE",
-            description = "Text up to 1 MiB, stored as it stands; or use --file.")
+            description = "The value, up to 1 MiB. Required unless --file is set.")
     private @Nullable String value;
 
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Takes the value's bytes from FILE; - is standard input.")
+            description = "Read the value from FILE, or from standard input if FILE is -.")
     private @Nullable String file;
 
-    @Option(names = "--base64", description = "KEY and VALUE are base64.")
+    @Option(names = "--base64", description = "Decode KEY and VALUE from base64.")
     private boolean base64;
 
     @Option(
             names = "--context",
             paramLabel = "BASE64",
             defaultValue = "",
-            description = "The context of the answer that this put builds on.")
+            description =
+                    "Causal context from an earlier response. If the cluster keeps siblings, the write replaces the values that it covers.")
     private String context;
 
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
-            description = "After it the key counts as deleted: 500ms, 60s, 5m, 1h, 7d; up to ten years.")
+            description = "Time to live, from 1ms to 3650d, for example 60s or 7d. Default: the value never expires.")
     private @Nullable Duration ttl;
 
     @ArgGroup
@@ -119,7 +120,7 @@ final class PutCommand implements Callable<Integer> {
         if ((text == null) == (from == null)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    text == null ? "a VALUE or --file is missing" : "give VALUE or --file, not both");
+                    text == null ? "a VALUE or --file is missing" : "specify VALUE or --file, not both");
         }
         if ("-".equals(text)) {
             throw new ParameterException(

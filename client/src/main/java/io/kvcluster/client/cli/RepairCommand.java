@@ -28,11 +28,10 @@ import picocli.CommandLine.Option;
         name = "repair",
         mixinStandardHelpOptions = true,
         description = {
-            "Compares all replicas now and gives each what it lacks; records that are equal are not read. Replicas also do this by "
-                    + "themselves, each pair every 10 minutes and whenever one may have missed something: see kv status.",
-            "With --full every record is first read back from the disks and held to its checksum, and what is damaged is written "
-                    + "again from another replica. Nodes do it at a bounded rate while they serve.",
-            "It goes on when this command is interrupted; --cancel ends it. Exit code 1 when something is left to do."
+            "Run anti-entropy repair now.",
+            "Replicas compare their Merkle trees and copy missing records; records that are equal are not read. Repair also runs automatically, every 10 minutes for each pair of replicas and whenever a replica may have missed a write. See kv status.",
+            "With --full, the nodes first verify the checksum of every record on disk (a scrub) and restore damaged records from another replica. The scrub is rate-limited, and the nodes keep serving requests.",
+            "The repair continues if this command is interrupted; use --cancel to stop it. The exit code is 1 if the repair is incomplete."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class RepairCommand implements Callable<Integer> {
@@ -44,7 +43,7 @@ final class RepairCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Option(names = "--full", description = "Reads every record back from the disks first.")
+    @Option(names = "--full", description = "Verify the checksum of every record on disk first.")
     private boolean full;
 
     @Option(
@@ -52,26 +51,27 @@ final class RepairCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             description =
-                    "These partitions only; several with commas. Default: all. Which one a key is in: kv mapping KEY.")
+                    "Comma-separated partitions to repair; kv mapping shows the partition of a key. Default: all.")
     private Set<Integer> partitions = new LinkedHashSet<>();
 
-    @Option(names = "--cancel", description = "Ends exchanges and scrubs that are under way.")
+    @Option(names = "--cancel", description = "Cancel the running repair sessions and scrubs.")
     private boolean cancel;
 
-    @Option(names = "--no-wait", description = "Only begins it.")
+    @Option(names = "--no-wait", description = "Start the repair and return immediately.")
     private boolean noWait;
 
     @Option(
             names = "--limit",
             paramLabel = "TIME",
             defaultValue = "1h",
-            description = "Waits at most so long. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum time to wait for the repair. Default: ${DEFAULT-VALUE}.")
     private Duration limit;
 
     @Override
     public Integer call() throws InterruptedException {
         if (cancel && (full || !partitions.isEmpty())) {
-            throw new IllegalArgumentException("--cancel ends all repair: it takes neither --full nor --partition");
+            throw new IllegalArgumentException(
+                    "--cancel stops all repairs and cannot be combined with --full or --partition");
         }
         try (KvClient client = connection.open()) {
             ClusterView cluster = ClusterQueries.of(client, connection);
@@ -104,8 +104,9 @@ final class RepairCommand implements Callable<Integer> {
         ObjectNode json = Output.object().put("cancelled", answers.size() - silent.size());
         json.set("silent", Output.JSON.valueToTree(silent));
         output.result(
-                json, out -> out.printf("ended on %d of %d nodes%n", answers.size() - silent.size(), answers.size()));
-        output.hint("Replicas that differ are still exchanged by themselves in time: kv status");
+                json,
+                out -> out.printf("cancelled on %d of %d nodes%n", answers.size() - silent.size(), answers.size()));
+        output.hint("Background repair will still fix replicas that differ. See: kv status");
         return silent.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
@@ -116,9 +117,9 @@ final class RepairCommand implements Callable<Integer> {
         output.result(
                 json,
                 out -> out.printf(
-                        "begun on %d of %d nodes%n", nodes, cluster.nodes().size()));
-        run.left().forEach((name, why) -> output.complain(name + " has no part in it: " + why));
-        output.hint("How it goes: kv status. The end of it: kv repair --cancel");
+                        "started on %d of %d nodes%n", nodes, cluster.nodes().size()));
+        run.left().forEach((name, why) -> output.complain(name + " was skipped: " + why));
+        output.hint("To follow the repair: kv status. To stop it: kv repair --cancel");
         return run.left().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
@@ -133,15 +134,15 @@ final class RepairCommand implements Callable<Integer> {
     private String line(RepairRun run) {
         RepairOverview now = run.now();
         RepairRun.Pairs pairs = run.pairs();
-        String exchanged = pairs.done() + " of " + pairs.all() + " pairs exchanged";
+        String exchanged = pairs.done() + " of " + pairs.all() + " replica pairs done";
         if (!now.scrubbing()) {
             return Units.progress(pairs.fraction()) + exchanged + ", " + now.sum(RepairStatus::getRunningCount)
-                    + " under way";
+                    + " running";
         }
         long left = now.scrub(ScrubStatus::getPartitionsLeft);
         long done = now.scrub(ScrubStatus::getPartitionsDone);
         return Units.progress((double) done / Math.max(1, left + done))
-                + Units.count(now.scrub(ScrubStatus::getRecords)) + " records read back, "
+                + Units.count(now.scrub(ScrubStatus::getRecords)) + " records scrubbed, "
                 + Units.bytes(now.scrub(ScrubStatus::getBytes)) + ", "
                 + Units.count(now.scrub(ScrubStatus::getDamaged)) + " damaged; " + exchanged;
     }
@@ -151,21 +152,21 @@ final class RepairCommand implements Callable<Integer> {
                 run.isOver() && run.left().isEmpty() && run.notScrubbed().isEmpty();
         Set<Integer> differing = run.differing();
         output.result(json(run, elapsed, whole, differing), out -> print(run, elapsed, differing, out));
-        run.left().forEach((name, why) -> output.complain(name + " has no part in it: " + why));
-        run.notScrubbed()
-                .forEach(name -> output.complain(name + " did not read all of its records: was it restarted?"));
+        run.left().forEach((name, why) -> output.complain(name + " was skipped: " + why));
+        run.notScrubbed().forEach(name -> output.complain(name + " did not finish its scrub; it may have restarted"));
         if (!run.isOver()) {
             RepairRun.Pairs pairs = run.pairs();
-            output.complain("not through within " + Units.duration(limit) + ": " + (pairs.all() - pairs.done())
-                    + " pairs are left, " + run.now().sum(RepairStatus::getDamagedRecords)
-                    + " damaged records wait for a copy. It goes on by itself.");
+            output.complain(
+                    "the repair did not finish within " + Units.duration(limit) + ": " + (pairs.all() - pairs.done())
+                            + " replica pairs remain, and " + run.now().sum(RepairStatus::getDamagedRecords)
+                            + " damaged records await repair. The repair continues in the background.");
         }
         if (!whole) {
             output.hint(
-                    "Next: kv nodes for who is down and since when, kv status for how it goes on, then kv repair again.");
+                    "Check kv nodes for members that are down and kv status for progress, then run kv repair again.");
         } else if (!differing.isEmpty()) {
             output.hint(
-                    "Writes under way make replicas differ for a moment. If it stays so without any: kv repair --full");
+                    "Writes in flight cause brief differences. If the replicas still differ without writes, run kv repair --full");
         }
         return whole ? ExitCode.DONE : ExitCode.FAILED;
     }
@@ -226,8 +227,8 @@ final class RepairCommand implements Callable<Integer> {
         });
         table.print(out);
         String verdict = differing.isEmpty()
-                ? "@|green the replicas that answer are equal|@"
-                : "@|yellow the replicas of " + differing.size() + " differ at this moment|@";
+                ? "@|green all responding replicas are equal|@"
+                : "@|yellow the replicas of " + differing.size() + " partitions currently differ|@";
         out.println(
                 output.ansi().string(run.partitions() + " partitions in " + Units.duration(elapsed) + ": " + verdict));
     }

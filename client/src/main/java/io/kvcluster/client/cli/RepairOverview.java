@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * The state of repair on every node that answered.
+ * The repair status of all nodes that are up.
  *
- * @param told answers by the nodes' names
- * @param silent names of nodes that did not answer, and why
+ * @param told the responses by node name
+ * @param silent the error for each node that did not respond, by node name
  */
 record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> silent) {
 
-    /** Asks all that are up, at once. */
+    /** Queries all nodes that are up, in parallel. */
     static RepairOverview of(KvClient client, List<NodeView> nodes, Duration timeout, boolean withPartitions) {
         Repairs repairs = new Repairs(client, timeout);
         RepairOverview overview = new RepairOverview(new LinkedHashMap<>(), new LinkedHashMap<>());
@@ -40,7 +40,7 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
         return overview;
     }
 
-    /** A node's answer; all zeroes for a node that did not answer. */
+    /** Returns a node's status, with all fields zero if the node did not respond. */
     RepairStatus status(String name) {
         return told.getOrDefault(name, GetRepairResponse.getDefaultInstance()).getRepair();
     }
@@ -52,7 +52,7 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
                 .sum();
     }
 
-    /** The smallest, where 0 on some node means that it is not known. */
+    /** Returns the earliest time that any node reports. The result is 0 (unknown) if any node reports 0. */
     private long oldest(ToLongFunction<RepairStatus> millis) {
         return told.values().stream()
                 .map(GetRepairResponse::getRepair)
@@ -61,7 +61,7 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
                 .orElse(0);
     }
 
-    /** 0 without hints. */
+    /** Returns the time of the oldest hint in epoch milliseconds, or 0 if there are no hints. */
     private long oldestHintMillis() {
         return told.values().stream()
                 .mapToLong(node -> node.getRepair().getOldestHintEpochMillis())
@@ -70,7 +70,7 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
                 .orElse(0);
     }
 
-    /** Of a scrub. */
+    /** Sums a scrub counter over all nodes. */
     long scrub(ToLongFunction<ScrubStatus> figure) {
         return sum(status -> figure.applyAsLong(status.getScrub()));
     }
@@ -108,21 +108,21 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
         return json;
     }
 
-    /** The lines of a status. */
+    /** Prints the repair section of {@code kv status}. */
     void print(PrintWriter out) {
         if (told.isEmpty()) {
-            out.println("repair       no node told: " + String.join("; ", silent.values()));
+            out.println("repair       no node responded: " + String.join("; ", silent.values()));
             return;
         }
         out.printf(
-                "repair       %s%s; last round of exchanges %s; %s%s%n",
+                "repair       %s%s; last full round %s; %s%s%n",
                 differing(),
                 running(),
                 ago(oldest(RepairStatus::getOldestExchangeEpochMillis)),
                 equal(),
-                silent.isEmpty() ? "" : "; not told by " + String.join(", ", silent.keySet()));
+                silent.isEmpty() ? "" : "; no response from " + String.join(", ", silent.keySet()));
         out.printf(
-                "             since their starts %s exchanges (%s failed), %s keys repaired, %s moved; %s hints wait%s; %s tombstones%n",
+                "             since node start: %s sessions (%s failed), %s keys repaired, %s transferred; %s hints pending%s; %s tombstones%n",
                 Units.count(sum(RepairStatus::getExchangesEqual) + sum(RepairStatus::getExchangesRepaired)),
                 Units.count(sum(RepairStatus::getExchangesFailed)),
                 Units.count(sum(RepairStatus::getKeysRepaired)),
@@ -137,7 +137,7 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
         long suspects = sum(RepairStatus::getSuspectPartitions);
         if (damaged + suspects > 0) {
             out.printf(
-                    "damage       %s records wait for a copy, %s copies of partitions do not answer until they are healed%n",
+                    "damage       %s records await repair, %s replicas are out of service until repaired%n",
                     Units.count(damaged), Units.count(suspects));
         }
     }
@@ -151,26 +151,24 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
 
     private String equal() {
         long upTo = oldest(RepairStatus::getRepairedUpToEpochMillis);
-        return upTo == 0
-                ? "not yet known up to when all replicas are equal"
-                : "all replicas known to be equal up to " + ago(upTo);
+        return upTo == 0 ? "replicas not yet confirmed equal" : "all replicas confirmed equal up to " + ago(upTo);
     }
 
     private String running() {
         long running = sum(RepairStatus::getRunningCount);
-        return running == 0 ? "" : ", " + running + " exchanges under way";
+        return running == 0 ? "" : ", " + running + " repair sessions running";
     }
 
     private String scrubbed() {
         long left = scrub(ScrubStatus::getPartitionsLeft);
         long done = scrub(ScrubStatus::getPartitionsDone);
-        return (left > 0 ? "under way, " + done + " of " + (left + done) : Units.count(done)) + " partitions read, "
+        return (left > 0 ? "running, " + done + " of " + (left + done) : Units.count(done)) + " partitions read, "
                 + Units.count(scrub(ScrubStatus::getRecords)) + " records, "
                 + Units.bytes(scrub(ScrubStatus::getBytes)) + ", " + Units.count(scrub(ScrubStatus::getDamaged))
                 + " damaged";
     }
 
-    /** @param millis since 1970; 0: never */
+    /** @param millis epoch milliseconds, or 0 for never */
     static String ago(long millis) {
         return millis == 0 ? "not yet" : ClusterQueries.ago(millis) + " ago";
     }

@@ -17,20 +17,20 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One repair of the cluster that was asked for: begun on every node that is up, watched until all of them are through. */
+/** A manual repair, which is started on every node that is up and polled until all of them have finished. */
 final class RepairRun {
     private final KvClient client;
     private final List<NodeView> nodes;
     private final Duration timeout;
     private final Set<Integer> chosen;
     private final boolean full;
-    /** By name: why a node has no part in it. */
+    /** The nodes that do not take part, by name, with the reason. */
     private final Map<String, String> left = new LinkedHashMap<>();
 
     private RepairOverview before = new RepairOverview(Map.of(), Map.of());
     private volatile RepairOverview now = before;
 
-    /** @param chosen partitions; empty: all */
+    /** @param chosen the partitions to repair; empty for all */
     RepairRun(KvClient client, List<NodeView> nodes, Duration timeout, Set<Integer> chosen, boolean full) {
         this.client = client;
         this.nodes = nodes;
@@ -39,7 +39,11 @@ final class RepairRun {
         this.full = full;
     }
 
-    /** How many partitions a node may be asked for is for it to say: a wrong one ends the command with its words. */
+    /**
+     * Starts the repair. The nodes validate the partition numbers.
+     *
+     * @throws IllegalArgumentException with the node's message if a partition number is invalid
+     */
     void begin() {
         before = RepairOverview.of(client, nodes, timeout, false);
         RepairRequest request = RepairRequest.newBuilder()
@@ -57,7 +61,7 @@ final class RepairRun {
         });
     }
 
-    /** To all that are up, at once; answers by name. */
+    /** Sends the request to all nodes that are up, in parallel, and returns the responses by node name. */
     static Map<String, KvClient.Answer<RepairResponse>> ask(
             KvClient client, List<NodeView> nodes, Duration timeout, RepairRequest request) {
         Repairs repairs = new Repairs(client, timeout);
@@ -93,7 +97,9 @@ final class RepairRun {
         return chosen.isEmpty() || chosen.contains(partition.getPartition());
     }
 
-    /** Pairs of replicas on nodes that take part, each counted from both sides: all pairs, and those that are done. */
+    /**
+     * The total and the finished number of replica pairs on participating nodes. Each pair is counted from both sides.
+     */
     record Pairs(long all, long done) {
         double fraction() {
             return all == 0 ? 1 : (double) done / all;
@@ -116,7 +122,7 @@ final class RepairRun {
         return new Pairs(all, done);
     }
 
-    /** All nodes that take part have answered, and have nothing left to do. */
+    /** Returns whether all participating nodes have responded and have no work left. */
     boolean isOver() {
         RepairOverview overview = now;
         boolean told = nodes.stream()
@@ -129,7 +135,7 @@ final class RepairRun {
                         .noneMatch(partition -> partition.getScrubbing() || partition.getDamagedRecords() > 0);
     }
 
-    /** A node that was restarted meanwhile has forgotten that it was asked. */
+    /** Returns the nodes that have not scrubbed all selected partitions. A node loses the request if it restarts. */
     List<String> notScrubbed() {
         if (!full) {
             return List.of();
@@ -143,7 +149,7 @@ final class RepairRun {
                 .toList();
     }
 
-    /** Partitions whose replicas do not report the same tree at this moment. */
+    /** Returns the partitions whose replicas currently report different Merkle tree roots. */
     Set<Integer> differing() {
         Map<Integer, Set<Long>> roots = new TreeMap<>();
         partitions(now)
@@ -160,7 +166,7 @@ final class RepairRun {
         return partitions(now).map(PartitionRepair::getPartition).distinct().count();
     }
 
-    /** A node's work since the run began; for a node that was restarted, since its start. */
+    /** Returns a node's work since the repair started, or since the node restarted. */
     Done done(String name) {
         RepairStatus then = before.status(name);
         RepairStatus status = now.status(name);
@@ -177,6 +183,9 @@ final class RepairRun {
         return now >= then ? now - then : now;
     }
 
-    /** @param bytes moved by exchanges and hints, sent and received */
+    /**
+     * @param bytes bytes sent and received by repair sessions and hinted handoff
+     * @param written damaged records that were restored
+     */
     record Done(long exchanges, long keys, long bytes, long written) {}
 }

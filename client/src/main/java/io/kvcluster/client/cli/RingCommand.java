@@ -23,9 +23,8 @@ import picocli.CommandLine.Mixin;
         name = "ring",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows who holds which partition.",
-            "Each cell of the picture is a partition: the letter of its primary, and its colour; an exclamation mark",
-            "stands where no majority of the replicas is up. With -o json: the ring table as the nodes have it."
+            "Show how partitions are assigned to members.",
+            "Each cell of the map is a partition, drawn with the letter and colour of its primary. An exclamation mark means that fewer than a majority of its replicas are up. With -o json, the command prints the ring table."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class RingCommand implements Callable<Integer> {
@@ -46,7 +45,7 @@ final class RingCommand implements Callable<Integer> {
             ClusterView cluster = ClusterQueries.of(client, connection);
             JsonNode table = Output.JSON.readTree(RingJson.write(cluster.ring().table()));
             output.result(table, out -> print(cluster, out));
-            output.hint("Where one key lives: kv mapping KEY");
+            output.hint("To find the replicas of a key: kv mapping KEY");
             return ExitCode.DONE;
         }
     }
@@ -55,7 +54,7 @@ final class RingCommand implements Callable<Integer> {
         Ring ring = cluster.ring();
         Ansi ansi = output.ansi();
         out.printf(
-                "ring %s, epoch %d, %d partitions, %d copies each%n%n",
+                "ring %s, epoch %d, %d partitions, %d replicas each%n%n",
                 ring.cluster(),
                 ring.epoch(),
                 ring.partitions(),

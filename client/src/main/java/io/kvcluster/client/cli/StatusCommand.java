@@ -15,8 +15,10 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description =
-                "Tells whether all keys can be read and written, and how replicas are kept equal. Exit code 1 when some cannot.")
+        description = {
+            "Show cluster availability and repair status.",
+            "The exit code is 1 if some partitions cannot serve quorum reads and writes."
+        })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class StatusCommand implements Callable<Integer> {
     @Mixin
@@ -35,7 +37,7 @@ final class StatusCommand implements Callable<Integer> {
                 repair.print(out);
             });
             if (cluster.membersUp() < cluster.nodes().size()) {
-                output.hint("Which, and since when: kv nodes. Why: kubectl describe kvclusters");
+                output.hint("For details, run kv nodes and kubectl describe kvclusters");
             }
             return cluster.withoutMajority() == 0 && cluster.withoutSpace() == 0 ? ExitCode.DONE : ExitCode.FAILED;
         }
@@ -68,12 +70,12 @@ final class StatusCommand implements Callable<Integer> {
 
     private void print(ClusterView cluster, PrintWriter out) {
         Ring ring = cluster.ring();
-        out.printf("cluster      %s, ring epoch %d, as %s sees it%n", ring.cluster(), ring.epoch(), cluster.asked());
+        out.printf("cluster      %s, ring epoch %d, reported by %s%n", ring.cluster(), ring.epoch(), cluster.asked());
         out.printf(
                 "members      %d of %d up%s%n",
                 cluster.membersUp(), cluster.nodes().size(), down(cluster));
         out.printf(
-                "partitions   %d, %d copies each; default level %s, %s, %s%n",
+                "partitions   %d, %d replicas each; default level %s, %s, %s%n",
                 ring.partitions(),
                 ring.replicas(0).size(),
                 ring.defaults().getConsistency(),
@@ -100,7 +102,7 @@ final class StatusCommand implements Callable<Integer> {
         if (cluster.withoutMajority() > 0) {
             return output.ansi()
                     .string("@|red,bold no majority for " + cluster.withoutMajority()
-                            + " partitions: no reads and writes at quorum there|@");
+                            + " partitions: quorum reads and writes fail there|@");
         }
         if (cluster.withoutSpace() > 0) {
             return output.ansi()

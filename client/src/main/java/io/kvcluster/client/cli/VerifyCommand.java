@@ -37,10 +37,10 @@ import picocli.CommandLine.Option;
         name = "verify",
         mixinStandardHelpOptions = true,
         description = {
-            "Reads back everything that kv import wrote down as acknowledged, and names what is missing or different.",
-            "With --equal, instead, whether all replicas hold the same; exit code 1 when they do not in time.",
-            "With --replicas each replica is also asked for what is on its own disk; this needs a way to every node.",
-            "What stands in FILE.unknown is accepted as a key's value too: it may have been applied later."
+            "Verify an import, or check that all replicas are equal.",
+            "With --acked, the command reads every key that kv import logged and reports missing or different values. A value logged in FILE.unknown is also accepted, because that write may have been applied later.",
+            "With --equal, it compares the replicas of all partitions.",
+            "The exit code is 1 if a key is wrong or unreadable, or if the replicas do not become equal within --limit."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class VerifyCommand implements Callable<Integer> {
@@ -55,36 +55,41 @@ final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Option(names = "--acked", paramLabel = "FILE", description = "As written by kv import.")
+    @Option(
+            names = "--acked",
+            paramLabel = "FILE",
+            description = "The log written by kv import --acked. Either this option or --equal is required.")
     private @Nullable Path acked;
 
-    @Option(
-            names = "--equal",
-            description = "Compares all replicas of all partitions; with --replicas names the keys that differ.")
+    @Option(names = "--equal", description = "Compare the replicas of all partitions.")
     private boolean equal;
 
     @Option(
             names = "--limit",
             paramLabel = "TIME",
             defaultValue = "30s",
-            description = "With --equal: waits at most so long for them to become equal. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "With --equal, the maximum time to wait for the replicas to become equal. Default: ${DEFAULT-VALUE}.")
     private Duration limit;
 
     @Option(
             names = {"-c", "--consistency"},
             paramLabel = "LEVEL",
             defaultValue = "quorum",
-            description = "Default: ${DEFAULT-VALUE}.")
+            description = "Consistency level of the reads with --acked. Default: ${DEFAULT-VALUE}.")
     private Level level;
 
-    @Option(names = "--replicas", description = "Compares every replica of every key.")
+    @Option(
+            names = "--replicas",
+            description =
+                    "With --acked, also read each key from every replica; all members must be reachable. With --equal, list up to 50 keys that differ.")
     private boolean replicas;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         Path acknowledged = acked;
         if (equal == (acknowledged != null)) {
-            throw new IllegalArgumentException("give either --acked FILE or --equal");
+            throw new IllegalArgumentException("specify either --acked FILE or --equal");
         }
         try (KvClient client = connection.open()) {
             return acknowledged == null
@@ -95,8 +100,8 @@ final class VerifyCommand implements Callable<Integer> {
 
     private int verify(KvClient client, AckFile file) throws IOException, InterruptedException {
         if (client.awaitRing(connection.timeout()).isEmpty()) {
-            throw new IOException("no ring from " + connection.serversText()
-                    + ": is the cluster running, and has it a ring? See: kv status");
+            throw new IOException("no ring received from " + connection.serversText()
+                    + ": check that the cluster is running and has a ring. See: kv status");
         }
         Ring ring = client.ring().orElseThrow();
         if (replicas) {
@@ -155,10 +160,10 @@ final class VerifyCommand implements Callable<Integer> {
                     Units.count(file.keys().size()),
                     Units.count(verifier.reads()),
                     Units.duration(elapsed),
-                    verdict(verifier, ": all there"));
+                    verdict(verifier, ": all verified"));
         });
         if (findings.stream().anyMatch(finding -> finding.kind() == Verifier.Kind.UNREADABLE)) {
-            output.hint("Unreadable is not lost: see kv status, and verify again.");
+            output.hint("An unreadable key is not necessarily lost. Check kv status, then verify again.");
         }
     }
 

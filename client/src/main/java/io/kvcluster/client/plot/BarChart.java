@@ -2,11 +2,7 @@ package io.kvcluster.client.plot;
 
 import java.util.List;
 
-/**
- * Bars side by side in groups: group i has {@code values.get(s).get(i)} for each named part s.
- *
- * @param values by part, then by group
- */
+/** A grouped bar chart. The bar of part {@code s} in group {@code i} has the height {@code values.get(s).get(i)}. */
 public record BarChart(
         String title, String yLabel, List<String> groups, List<String> parts, List<List<Double>> values) {
     private static final double WIDEST = 64;

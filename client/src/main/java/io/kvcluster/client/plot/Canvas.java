@@ -3,7 +3,7 @@ package io.kvcluster.client.plot;
 import java.util.List;
 import java.util.Locale;
 
-/** One chart's SVG text under construction: frame, axes and legend, that all charts share. */
+/** Builds the SVG of one chart, and draws the frame, axes and legend. */
 final class Canvas {
     static final int WIDTH = 720;
     static final int HEIGHT = 320;
@@ -12,7 +12,7 @@ final class Canvas {
     static final double TOP = 64;
     static final double BOTTOM = HEIGHT - 52;
 
-    /** Colours that readers with colour blindness can tell apart (Okabe and Ito). */
+    /** A colour-blind-safe palette, based on that of Okabe and Ito. */
     private static final List<String> COLOURS =
             List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#8c6bb1", "#7f7f7f");
 

@@ -3,7 +3,7 @@ package io.kvcluster.client.plot;
 import java.util.List;
 import java.util.Locale;
 
-/** A report as one page that needs nothing but itself, in light and in dark. */
+/** Builds a self-contained HTML page with light and dark themes. */
 public final class HtmlPage {
     private static final String STYLE = """
             :root{color-scheme:light dark;--ink:#1f2933;--soft:#6b7785;--line:#dde2e7;--paper:#fff;--back:#f3f5f7;--warn:#a8480a}
@@ -32,13 +32,13 @@ public final class HtmlPage {
                 .append("</style></head><body><main>\n");
     }
 
-    /** Markup as it is. */
+    /** Appends markup without escaping it. */
     public HtmlPage raw(String markup) {
         html.append(markup);
         return this;
     }
 
-    /** @param values are text, whatever is in them */
+    /** Appends formatted markup. The values are HTML-escaped. */
     public HtmlPage add(String format, Object... values) {
         Object[] safe = new Object[values.length];
         for (int i = 0; i < values.length; i++) {
@@ -48,7 +48,7 @@ public final class HtmlPage {
         return this;
     }
 
-    /** A figure with its name, beside others: between {@code <div class="tiles">} and its end. */
+    /** Appends a labelled figure. Call it inside a {@code <div class="tiles">} element. */
     public HtmlPage tile(String figure, String name) {
         return add("<div class=\"tile\"><b>%s</b><span>%s</span></div>", figure, name);
     }

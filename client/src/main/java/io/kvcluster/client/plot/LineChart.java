@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Lines over a common x axis.
+ * A line chart with a shared x axis.
  *
- * @param logarithmicY for values above 0 that differ by orders of magnitude; values of 0 then sit at the bottom
- * @param xLabels at these x values instead of round ones, when not empty; the axis then runs from the first to the last
+ * @param logarithmicY whether the y axis is logarithmic; zero values are drawn at the bottom
+ * @param xLabels explicit x ticks, which also define the range of the axis; empty for automatic ticks
  */
 public record LineChart(
         String title, String xLabel, String yLabel, boolean logarithmicY, List<XLabel> xLabels, List<Series> series) {
     private static final int MOST_MARKED = 60;
 
-    /** The label below the axis at a value. */
+    /** A labelled tick on the x axis. */
     public record XLabel(double at, String text) {}
 
     public LineChart {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** From values to pixels along one axis, with round ticks. */
+/** Maps values to pixels along one axis and chooses round tick values. */
 final class Scale {
     private static final int FEWEST_TICKS = 4;
 
@@ -24,7 +24,10 @@ final class Scale {
         this.ticks = ticks;
     }
 
-    /** @param from pixel of the least value, {@code to} of the greatest */
+    /**
+     * @param from the pixel coordinate of the low end
+     * @param to the pixel coordinate of the high end
+     */
     static Scale linear(double least, double greatest, boolean roundEnd, double from, double to) {
         double span = greatest - least > 0 ? greatest - least : Math.max(1, Math.abs(greatest));
         double step = step(span);
@@ -37,7 +40,7 @@ final class Scale {
         return new Scale(false, low, high, from, to, ticks);
     }
 
-    /** Values must be above 0. */
+    /** The values must be positive. */
     static Scale logarithmic(double least, double greatest, double from, double to) {
         double low = round(least, false);
         double high = round(greatest, true);
@@ -68,7 +71,7 @@ final class Scale {
         return ticks;
     }
 
-    /** 1,500 -> 1.5k; 0.25 -> 0.25. */
+    /** Formats a tick label, for example 1500 as "1.5k". */
     static String label(double value) {
         double size = Math.abs(value);
         if (size >= 1e6) {
@@ -89,7 +92,7 @@ final class Scale {
         return decade * (digit < 1.5 ? 1 : digit < 3.5 ? 2 : digit < 7.5 ? 5 : 10);
     }
 
-    /** The next of 1, 2, 5 times a power of ten. */
+    /** Rounds up or down to 1, 2 or 5 times a power of ten. */
     private static double round(double value, boolean up) {
         double decade = Math.pow(10, Math.floor(Math.log10(value) + 1e-9));
         double digit = value / decade;

@@ -1,7 +1,9 @@
 /**
- * Charts as SVG text: lines and bars, for reports that stand alone in one file. Own code rather than a charting library:
- * those draw through AWT, which turns each letter into an outline (about 200 KB a chart), needs fonts on the machine and
- * seconds of start, and gives pictures that know nothing of the reader's dark theme.
+ * Line and bar charts as SVG text, and a self-contained HTML page for reports. Charts are immutable; the builders are
+ * not thread-safe.
+ *
+ * <p>Charting libraries are avoided because they render through AWT. AWT converts text to outlines (about 200 KB per
+ * chart), needs installed fonts, takes seconds to start, and cannot follow the reader's dark theme.
  */
 @NullMarked
 package io.kvcluster.client.plot;

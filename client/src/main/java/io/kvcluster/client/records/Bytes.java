@@ -6,14 +6,16 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Text as the bytes of a key or a value, or a sentence why it has none. */
+/** Strictly converts the text of a key or a value to bytes. */
 public final class Bytes {
     private Bytes() {}
 
     /**
-     * @param what it is, for the message
-     * @throws IllegalArgumentException for half a character (one surrogate): in its place would be a question mark, and two
-     *     keys could become one
+     * Encodes text as UTF-8.
+     *
+     * @param what describes the text in error messages
+     * @throws IllegalArgumentException if the text has an unpaired surrogate; replacing it could merge two different
+     *     keys
      */
     public static ByteString utf8(String text, String what) {
         try {
@@ -25,7 +27,7 @@ public final class Bytes {
             }
             throw new IllegalArgumentException(
                     String.format(
-                            "%s has half a character, \\u%04x without its other half: no text can hold it. Was it cut there?",
+                            "%s has the unpaired surrogate \\u%04x, which cannot be encoded as UTF-8. The text may have been truncated",
                             what, (int) text.charAt(at)),
                     e);
         }

@@ -12,14 +12,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A table with a header that names the columns {@code key} and {@code value}. The header tells the separator; lines above it,
- * as spreadsheets have them, are no records.
+ * Reads a table whose header has the columns {@code key} and {@code value}. The separator is detected from the header.
+ * Lines above the header, such as spreadsheet titles, are skipped.
  */
 final class CsvRecords implements RecordSource {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
     private static final int MOST_LINES_ABOVE = 20;
     private static final int LONGEST_NAME = 256;
-    /** Headers are read in any case. */
+    /** Column names are case-insensitive. */
     private static final Map<String, String> NAMES = Stream.of(
                     "key", "value", "ttl", "keyEncoding", "encoding", "expiresAt")
             .collect(Collectors.toMap(name -> name.toLowerCase(Locale.ROOT), name -> name));
@@ -34,7 +34,7 @@ final class CsvRecords implements RecordSource {
     private long firstRepeatedHeader;
     private long line;
 
-    /** @throws IOException when no header is found, saying how to add one */
+    /** @throws IOException if no header is found */
     CsvRecords(InputText text, String name, ReadOptions options) throws IOException {
         this.rows = new CsvRows(text);
         this.options = options;
@@ -50,10 +50,9 @@ final class CsvRecords implements RecordSource {
         }
         if (header.isEmpty() && !first.isBlank()) {
             String shown = first.length() > 60 ? first.substring(0, 60) + "…" : first;
-            throw new IOException(
-                    name + " begins with \"" + shown + "\": neither JSON nor a table whose header names the"
-                            + " columns key and value. A table without header gets one so: (echo key,value; cat " + name
-                            + ") | kv import -   Other forms: kv import --help");
+            throw new IOException(name + " begins with \"" + shown
+                    + "\": it is neither JSON nor CSV with the columns key and value. To add a header: (echo key,value; cat "
+                    + name + ") | kv import -   For other formats, see kv import --help");
         }
     }
 
@@ -64,7 +63,7 @@ final class CsvRecords implements RecordSource {
                 separator = candidate;
                 header = names;
                 if (text.contains(candidate + " ") && !text.matches(".*" + Pattern.quote("" + candidate) + "[^ ].*")) {
-                    rows.spaced(); // as people type it: "key, value"
+                    rows.spaced(); // The header has a space after each separator, as in "key, value".
                 }
             }
         }
@@ -105,7 +104,7 @@ final class CsvRecords implements RecordSource {
             return false;
         }
         if (!names.equals(header)) {
-            throw new IOException("line " + line + ": this is another header than that in line " + headerLine
+            throw new IOException("line " + line + ": this header differs from the one in line " + headerLine
                     + ". Import the tables one by one");
         }
         firstRepeatedHeader = repeatedHeaders++ == 0 ? line : firstRepeatedHeader;
@@ -135,9 +134,9 @@ final class CsvRecords implements RecordSource {
         for (int i = 0; i < cells.size(); i++) {
             String name = i < header.size() ? header.get(i) : "";
             if (name.isEmpty() && !cells.get(i).isEmpty()) {
-                throw members.problem("\"" + cells.get(i) + "\" stands in column " + (i + 1)
+                throw members.problem("\"" + cells.get(i) + "\" is in column " + (i + 1)
                         + ", which has no name in the header (line " + headerLine
-                        + "). A separator inside of a value needs quotes around the value");
+                        + "). Quote values that contain the separator");
             }
             boolean there =
                     name.equals("key") || name.equals("value") || !cells.get(i).isEmpty();

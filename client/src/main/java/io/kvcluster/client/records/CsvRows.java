@@ -6,9 +6,11 @@ import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows of cells as RFC 4180 has them, with a separator of the caller's choice. */
+/** Parses RFC 4180 rows with a configurable separator. */
 final class CsvRows implements Closeable {
-    /** More than a value in base64: a quote that is never closed must not take all memory. */
+    /**
+     * The maximum cell length. It exceeds the largest base64 value, and keeps an unclosed quote from exhausting memory.
+     */
     private static final int LONGEST = 4 << 20;
 
     private static final int END = -1;
@@ -27,17 +29,17 @@ final class CsvRows implements Closeable {
         return next != END;
     }
 
-    /** Where the next row begins, from 1. */
+    /** Returns the line on which the next row starts, counting from 1. */
     long line() {
         return line;
     }
 
-    /** From now on a blank behind a separator belongs to the separator. */
+    /** Skips spaces after separators in all following rows. */
     void spaced() {
         spaced = true;
     }
 
-    /** The next line as it is. */
+    /** Reads the next line without parsing it. */
     String plain() throws IOException {
         StringBuilder text = new StringBuilder();
         while (next != END && next != '\n' && next != '\r') {
@@ -47,7 +49,7 @@ final class CsvRows implements Closeable {
         return text.toString();
     }
 
-    /** @throws IOException naming the line of a cell whose quotes are not as they should be */
+    /** @throws IOException if a cell is incorrectly quoted or too long */
     List<String> row(char separator) throws IOException {
         List<String> cells = new ArrayList<>();
         do {
@@ -64,9 +66,8 @@ final class CsvRows implements Closeable {
         StringBuilder text = new StringBuilder();
         while (next != END && next != '\n' && next != '\r' && next != separator) {
             if (next == '"' && text.toString().isBlank()) {
-                throw new IOException(
-                        "line " + line + ": a blank stands before the quote of a cell: should it be part of"
-                                + " the value? Then quote the whole cell, else remove it");
+                throw new IOException("line " + line
+                        + ": whitespace precedes the opening quote of a cell. Remove it, or quote the whole cell");
             }
             add(text, take());
         }
@@ -87,13 +88,13 @@ final class CsvRows implements Closeable {
             add(text, take());
         }
         if (next != separator && next != END && next != '\n' && next != '\r') {
-            throw new IOException("line " + line + ": after the closing quote of a cell stands '" + (char) next
-                    + "'. A quote inside of a cell is written twice");
+            throw new IOException("line " + line + ": the closing quote of a cell is followed by '" + (char) next
+                    + "'. Write a quote inside a cell as two quotes");
         }
         return text.toString();
     }
 
-    /** At a quote: takes it, and says whether it was the first of two, which are one quote of the text. */
+    /** Consumes a quote and returns whether another follows, which makes it an escaped quote. */
     private boolean twice() throws IOException {
         take();
         return next == '"';

@@ -28,7 +28,7 @@ final class DebianPackages implements RecordSource {
         this.lines = new Lines(in);
     }
 
-    /** Whether it looks like one. Takes nothing away. */
+    /** Returns whether the input starts like a package index, without consuming it. */
     static boolean begins(BufferedInputStream in) throws IOException {
         in.mark(BEGIN.length);
         boolean same = Arrays.equals(in.readNBytes(BEGIN.length), BEGIN);
@@ -84,7 +84,7 @@ final class DebianPackages implements RecordSource {
             boolean continues = text.startsWith(" ") || text.startsWith("\t");
             if (continues ? isEmpty() : !FIELD.matcher(text).matches()) {
                 throw new IOException(
-                        "line " + lines.number() + " is no \"Field: value\" line of a Debian package index: "
+                        "line " + lines.number() + " is not a \"Field: value\" line of a Debian package index: "
                                 + text.substring(0, Math.min(60, text.length())));
             }
             bytes.writeBytes(line);
@@ -97,7 +97,7 @@ final class DebianPackages implements RecordSource {
         Entry entry() throws IOException {
             if (name.isEmpty() || version.isEmpty() || architecture.isEmpty()) {
                 throw new IOException("the stanza at line " + firstLine
-                        + " lacks Package, Version or Architecture: this is no Debian package index");
+                        + " lacks Package, Version or Architecture, which a Debian package index requires");
             }
             return new Entry(
                     ByteString.copyFrom(name + "/" + version + "/" + architecture, ISO_8859_1),

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A key with its value.
+ * A key and its value.
  *
- * @param ttl how long it lives after its put; zero if it has no TTL
- * @param expiresAt the exact expiry, instead of a TTL
+ * @param ttl the time to live, counted from the write; zero for none
+ * @param expiresAt an absolute expiry time, as an alternative to a TTL
  * @param siblings older concurrent values of the same key, newest first
  */
 public record Entry(ByteString key, ByteString value, Duration ttl, Optional<Instant> expiresAt, List<Entry> siblings) {

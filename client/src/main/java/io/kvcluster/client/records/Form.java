@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The meaning of a record's members. The programs that write records are told apart by members that only one of them has. */
+/**
+ * The schema of a record, which depends on the program that wrote it. Schemas are recognized by their distinctive
+ * fields.
+ */
 enum Form {
-    /** Of {@code kv export}, {@code kv get -o json} and of people. */
+    /** The output of {@code kv export} and {@code kv get -o json}, and hand-written records. */
     PLAIN("records of key and value") {
         @Override
         Entry entry(RecordMembers members, ReadOptions options) throws IOException {
@@ -37,7 +40,7 @@ enum Form {
         }
     },
 
-    /** Values are base64; those of its HTTP interface have capital letters. */
+    /** Values are base64. Field names are capitalized in responses of Consul's HTTP API. */
     CONSUL("an export of Consul") {
         @Override
         Entry entry(RecordMembers members, ReadOptions options) throws IOException {
@@ -48,50 +51,51 @@ enum Form {
             long flags = members.has(flagsName) ? members.unsigned(flagsName) : 0;
             if (flags != 0) {
                 throw members.problem("its flags are " + Long.toUnsignedString(flags)
-                        + " and would be lost. To leave them out: --ignore " + flagsName);
+                        + " and would be lost. To discard them: --ignore " + flagsName);
             }
             members.drop(CONSUL_COUNTERS);
             return new Entry(key, members.bytes(value, true, "the value"));
         }
     },
 
-    /** Keys and values are base64, an empty value is left out. */
+    /** Keys and values are base64. An empty value is omitted. */
     ETCD("an export of etcd") {
         @Override
         Entry entry(RecordMembers members, ReadOptions options) throws IOException {
             ByteString key = members.key(members.text("key"), true);
             String value = members.optionalText("value").orElse("");
             if (members.number("lease") != 0) {
-                throw members.problem("it has a lease, but the export does not say how long it still lives."
-                        + " To store such keys for ever: --ignore lease");
+                throw members.problem(
+                        "it has a lease, but the export does not include the remaining TTL. To store such keys without expiry: --ignore lease");
             }
             members.drop(ETCD_COUNTERS);
             return new Entry(key, members.bytes(value, true, "the value"));
         }
     },
 
-    /** Of {@code redis-dump}: a ttl is in seconds, -1 for none. */
+    /** The output of {@code redis-dump}. The TTL is in seconds, or -1 for none. */
     REDIS("a dump of Redis") {
         @Override
         Entry entry(RecordMembers members, ReadOptions options) throws IOException {
             ByteString key = members.key(members.text("key"), false);
             String type = members.optionalText("type").orElse("string");
             if (!type.equals("string") && options.values() != ReadOptions.Values.JSON) {
-                throw members.problem("it is a " + type + " of Redis, and a key holds one value here."
-                        + " With --values json it is stored as JSON text; or leave such keys out of the dump");
+                throw members.problem(
+                        "it is a Redis " + type
+                                + ", but only strings are supported. Use --values json to store it as JSON text, or remove such keys from the dump");
             }
             long seconds = members.has("ttl") ? members.number("ttl") : -1;
             ByteString value = members.value(options.values());
             members.drop(REDIS_FACTS);
             return switch (Long.signum(seconds)) {
                 case 1 -> new Entry(key, value, lasting(members, seconds + "s"));
-                case 0 -> new Entry(key, value, Duration.ofSeconds(1)); // it had less than a second left
+                case 0 -> new Entry(key, value, Duration.ofSeconds(1)); // less than one second remained
                 default -> new Entry(key, value);
             };
         }
     };
 
-    /** Other members of an answer of {@code kv get -o json}: facts about that read. */
+    /** The fields of {@code kv get -o json} that describe the read and are not imported. */
     private static final Set<String> ANSWER =
             Set.of("outcome", "version", "versionString", "context", "consistency", "node", "replicas");
 
@@ -106,12 +110,12 @@ enum Form {
         this.words = words;
     }
 
-    /** For people. */
+    /** Returns the name used in messages and in the {@code form} field of JSON output. */
     String words() {
         return words;
     }
 
-    /** @throws IOException naming line and key of a value that cannot be kept */
+    /** @throws IOException if the record cannot be stored; the message names its line and key */
     abstract Entry entry(RecordMembers members, ReadOptions options) throws IOException;
 
     static Form of(RecordMembers members) {
@@ -124,7 +128,7 @@ enum Form {
         return members.has("type") && (members.has("db") || members.has("size")) ? REDIS : PLAIN;
     }
 
-    /** As {@code kv export} writes it. */
+    /** Reads the key in the format of {@code kv export}. */
     static ByteString key(RecordMembers members) throws IOException {
         boolean base64 = isBase64(members, "keyEncoding").orElse(false);
         return members.key(members.text("key"), base64);
@@ -144,7 +148,7 @@ enum Form {
         };
     }
 
-    /** The member with which Cloudflare's bulk format marks an encoded value. */
+    /** Reads the field with which Cloudflare's bulk format marks an encoded value. */
     private static Optional<Boolean> base64Flag(RecordMembers members) throws IOException {
         RecordMembers.Member flag = members.take("base64");
         if (flag != null && !flag.text().equals("true") && !flag.text().equals("false")) {
@@ -198,7 +202,7 @@ enum Form {
             }
             return ttl;
         } catch (IllegalArgumentException e) {
-            throw members.problem("its time to live: " + e.getMessage());
+            throw members.problem("invalid ttl: " + e.getMessage());
         }
     }
 }

@@ -2,16 +2,16 @@ package io.kvcluster.client.records;
 
 import java.util.Locale;
 
-/** How records are written in a file. */
+/** The format of an input file. */
 public enum InputFormat {
-    /** Found out from the content. */
+    /** Detected from the content. */
     AUTO,
-    /** Objects with the members of {@code kv export}: one a line, in an array, or one after the other. */
+    /** Objects with the fields of {@code kv export}: one per line, in an array, or concatenated. */
     JSON,
-    /** The same; its name in earlier versions. */
+    /** An alias of {@link #JSON} from earlier releases. */
     JSON_LINES,
     CSV,
-    /** {@code consul kv export}, or an answer of Consul's HTTP interface. */
+    /** The output of {@code consul kv export} or of Consul's HTTP API. */
     CONSUL,
     /** {@code etcdctl get --prefix -w json}, or its {@code kvs} alone. */
     ETCD,

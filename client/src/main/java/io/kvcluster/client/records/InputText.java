@@ -15,9 +15,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The text of a file. Its encoding comes from a byte-order mark, else from the caller, else it is UTF-16 or UTF-32 where zeros
- * between the first characters show it, else UTF-8. Bytes that do not fit the encoding are refused with their line: a replacement
- * character would make one key of two.
+ * Decodes an input file. The charset is taken from a byte order mark, then from the caller, then from the pattern of
+ * zero bytes (UTF-16 and UTF-32), and defaults to UTF-8. Invalid bytes are an error, because a replacement character
+ * could merge two different keys.
  */
 final class InputText extends Reader {
     private static final int LOOK = 4;
@@ -27,7 +27,7 @@ final class InputText extends Reader {
     private final CharsetDecoder decoder;
     private final ByteBuffer bytes = ByteBuffer.allocate(1 << 14).flip();
     private final CharBuffer chars = CharBuffer.allocate(1 << 14).flip();
-    /** The last characters that were read, to show where a problem is. */
+    /** A ring buffer of recently read characters, for error messages. */
     private final char[] recent = new char[1 << 15];
 
     private long given;
@@ -48,7 +48,7 @@ final class InputText extends Reader {
         in.reset();
         InputText text = new InputText(in, marked(begin).or(() -> said).orElseGet(() -> guessed(begin)));
         while (text.fill() && text.chars.get(text.chars.position()) == MARK) {
-            text.chars.get(); // some programs write it twice
+            text.chars.get(); // Some programs write the byte order mark twice.
         }
         return text;
     }
@@ -67,7 +67,7 @@ final class InputText extends Reader {
         return hex.startsWith("feff") ? Optional.of(StandardCharsets.UTF_16BE) : Optional.empty();
     }
 
-    /** Every format that is read here begins with two characters of ASCII. */
+    /** Guesses the charset from zero bytes. Every supported format starts with two ASCII characters. */
     private static Charset guessed(byte[] begin) {
         StringBuilder zeros = new StringBuilder();
         for (byte one : begin) {
@@ -82,7 +82,7 @@ final class InputText extends Reader {
         };
     }
 
-    /** Whether the first character that is no blank begins an object or an array. Takes nothing away. */
+    /** Returns whether the first non-whitespace character opens an object or an array, without consuming it. */
     boolean beginsAsJson() throws IOException {
         int seen = 0;
         while (seen < chars.remaining() || add()) {
@@ -91,7 +91,7 @@ final class InputText extends Reader {
                 return first == '{' || first == '[';
             }
         }
-        return true; // an empty file has no records in any form
+        return true; // An empty file has no records in any format.
     }
 
     @Override
@@ -117,7 +117,10 @@ final class InputText extends Reader {
         return next;
     }
 
-    /** Up to 40 characters of the line, from the begin of the word there; empty when they are gone. */
+    /**
+     * Returns up to 40 characters of the line, starting with the word at the offset. Empty if they are no longer
+     * buffered.
+     */
     String wordAt(long offset) {
         long at = offset;
         while (isKept(at - 1) && Character.isLetterOrDigit(kept(at - 1))) {
@@ -138,12 +141,12 @@ final class InputText extends Reader {
         return recent[(int) (offset % recent.length)];
     }
 
-    /** Whether there is a character to take, after decoding more where that is needed. */
+    /** Returns whether a character is available, decoding more input if necessary. */
     private boolean fill() throws IOException {
         return chars.hasRemaining() || add();
     }
 
-    /** Decodes more text behind the unread one; false at the end, and when there is no room. */
+    /** Decodes more input into the buffer. Returns false at the end of the input or if the buffer is full. */
     private boolean add() throws IOException {
         int waiting = chars.remaining();
         while (chars.remaining() == waiting) {
@@ -177,7 +180,8 @@ final class InputText extends Reader {
         if (read < 0) {
             ended = true;
             if (bytes.hasRemaining()) {
-                throw new IOException("line " + line + ": the file ends in the middle of a character. Was it cut off?");
+                throw new IOException(
+                        "line " + line + ": the file ends in the middle of a character. It may be truncated");
             }
         }
     }
@@ -198,11 +202,11 @@ final class InputText extends Reader {
         String hex = HexFormat.of().withUpperCase().formatHex(some);
         String name = decoder.charset().name();
         if (decoder.charset().equals(StandardCharsets.UTF_8)) {
-            return new IOException("line " + line + ": byte " + hex + " is no UTF-8. Older programs write a code page:"
-                    + " name it, for example with --encoding windows-1252");
+            return new IOException("line " + line + ": byte " + hex
+                    + " is not valid UTF-8. Specify the file's encoding, for example with --encoding windows-1252");
         }
-        return new IOException("line " + line + ": " + hex + " is no character of " + name
-                + ". Is that the encoding of the file? Another one is named with --encoding");
+        return new IOException("line " + line + ": " + hex + " is not a valid character in " + name
+                + ". Specify the file's encoding with --encoding");
     }
 
     @Override

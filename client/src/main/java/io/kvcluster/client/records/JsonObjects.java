@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The objects of a JSON text in their order: one a line or several, in arrays, or in the {@code kvs} of an answer of etcd.
- */
+/** Streams the objects of a JSON text: top-level objects, array elements, or the {@code kvs} of an etcd response. */
 final class JsonObjects implements Closeable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> ENVELOPE = Set.of("header", "count", "more");
@@ -32,7 +30,7 @@ final class JsonObjects implements Closeable {
         this.parser = JSON.createParser(text);
     }
 
-    /** @throws IOException naming the line that is no JSON, or no object */
+    /** @throws IOException if the input is not valid JSON or has a value that is not an object */
     Optional<RecordMembers> next() throws IOException {
         try {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
@@ -48,7 +46,7 @@ final class JsonObjects implements Closeable {
                     }
                     default ->
                         throw new IOException("line " + begin + ": " + parser.getText()
-                                + " stands where an object {…} with a key and a value is expected");
+                                + " found where an object with a key and a value is expected");
                 }
             }
             return Optional.empty();
@@ -57,7 +55,10 @@ final class JsonObjects implements Closeable {
         }
     }
 
-    /** Ends after the object, or inside of its array {@code kvs}: then only members of the envelope are in the answer. */
+    /**
+     * Reads the fields of an object. For an etcd response, stops inside the {@code kvs} array and returns only an
+     * envelope field.
+     */
     private RecordMembers members() throws IOException {
         RecordMembers members = new RecordMembers(begin);
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
@@ -84,7 +85,7 @@ final class JsonObjects implements Closeable {
         };
     }
 
-    /** The value at the parser without white space. Numbers stay as they are written. */
+    /** Returns the current value as JSON without whitespace. Numbers keep their original notation. */
     private static String compact(JsonParser parser) throws IOException {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = JSON.createGenerator(text)) {
@@ -102,7 +103,7 @@ final class JsonObjects implements Closeable {
         return text.toString();
     }
 
-    /** The objects in a member of a record that must be an array of objects. */
+    /** Parses a field that must be an array of objects. */
     static List<RecordMembers> nested(RecordMembers record, String name, RecordMembers.Member array)
             throws IOException {
         List<RecordMembers> objects = new ArrayList<>();
@@ -123,7 +124,7 @@ final class JsonObjects implements Closeable {
         return objects;
     }
 
-    /** Whether an etcd response said that more keys follow. */
+    /** Returns whether an etcd response indicated that more keys follow. */
     boolean isPartial() {
         return partial;
     }
@@ -133,7 +134,8 @@ final class JsonObjects implements Closeable {
         partial |= parser.nextToken() == JsonToken.VALUE_TRUE && name.equals("more");
         parser.skipChildren();
         if (!ENVELOPE.contains(name)) {
-            throw new IOException("line " + begin + ": \"" + name + "\" beside \"kvs\" is nothing that etcd writes");
+            throw new IOException(
+                    "line " + begin + ": \"" + name + "\" next to \"kvs\" is not a field of an etcd export");
         }
     }
 
@@ -143,14 +145,14 @@ final class JsonObjects implements Closeable {
         boolean inside = parser.getParsingContext().inObject();
         String record = line == begin || !inside ? "" : " (in the record that begins in line " + begin + ")";
         if (e instanceof JsonEOFException) {
-            return "line " + line + record + ": the file ends in the middle of a record. Was it cut off?";
+            return "line " + line + record + ": the file ends in the middle of a record. It may be truncated";
         }
         String from = at == null ? "" : text.wordAt(at.getCharOffset());
         if (from.startsWith("\uFEFF")) {
             return "line " + line + record
                     + ": a byte order mark (U+FEFF) is allowed only at the start. Import the files one by one";
         }
-        return "line " + line + record + ": this is no JSON" + (from.isEmpty() ? "" : " from here on: " + from);
+        return "line " + line + record + ": invalid JSON" + (from.isEmpty() ? "" : " at: " + from);
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Records that are JSON objects, all of one form. */
+/** Reads records from JSON objects, which must all have the same schema. */
 final class JsonRecords implements RecordSource {
     private final JsonObjects objects;
     private final ReadOptions options;
@@ -87,21 +87,21 @@ final class JsonRecords implements RecordSource {
         return warnings;
     }
 
-    /** The same key may be in several databases of one server. */
+    /** Rejects a dump of several Redis databases, which may contain the same key. */
     private void refuseOtherDatabase(RecordMembers members) throws IOException {
         String mine = members.peek("db");
         if (database != null && !database.equals(mine)) {
-            throw members.problem("it is of database " + mine + ", what came before of database " + database
-                    + ": keys of two databases could be one key here. Dump and import them one by one");
+            throw members.problem("it belongs to database " + mine + ", but earlier records belong to database "
+                    + database + ", so keys could collide. Dump and import each database separately");
         }
         database = mine;
     }
 
-    /** etcdctl leaves out empty values, and with --keys-only all of them. */
+    /** Rejects an etcd export without values. etcdctl omits empty values, and all values with --keys-only. */
     private void refuseKeysAlone() throws IOException {
         if (form == Form.ETCD && keysWithoutValues && options.format() == InputFormat.AUTO) {
-            throw new IOException("no record has a value: was the export made with --keys-only?"
-                    + " If all values are empty, say --format etcd");
+            throw new IOException(
+                    "no record has a value; the export may have been made with --keys-only. If all values are empty, use --format etcd");
         }
     }
 
@@ -111,8 +111,8 @@ final class JsonRecords implements RecordSource {
             before = Form.of(members);
             form = before;
         } else if (options.format() == InputFormat.AUTO && Form.of(members) != before) {
-            throw members.problem("this looks like " + Form.of(members).words() + ", but what came before like "
-                    + before.words() + ". Import them one by one, or say which it is with --format");
+            throw members.problem("this looks like " + Form.of(members).words() + ", but earlier records look like "
+                    + before.words() + ". Import them separately, or set --format");
         }
         return before;
     }

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A duration as people write it. */
+/** Parses durations such as {@code 500ms} and {@code 7d}. */
 public final class LifeTime {
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
     private LifeTime() {}
 
-    /** @throws IllegalArgumentException with an example */
+    /** @throws IllegalArgumentException unless the text is an integer followed by ms, s, m, h or d */
     public static Duration parse(String text) {
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** Lines as bytes, without their line feed; a record's bytes must not depend on a character set. One thread. */
+/** Reads lines as raw bytes without the line feed, so that records do not depend on a charset. Not thread-safe. */
 final class Lines implements Closeable {
-    /** Longer lines are no input that the store could take: a value is at most 1 MiB, in base64 a third more. */
+    /** The maximum line length. A value is at most 1 MiB, or a third more in base64. */
     private static final int LONGEST = 4 << 20;
 
     private final InputStream in;
@@ -19,7 +19,7 @@ final class Lines implements Closeable {
         this.in = new BufferedInputStream(in, 1 << 16);
     }
 
-    /** Of the line read last, from 1. */
+    /** Returns the number of the last line read, counting from 1. */
     long number() {
         return number;
     }

@@ -9,13 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The operations of a batch, as JSON objects with {@code op}; read by the same rules as records. */
+/**
+ * Parses the input of {@code kv batch}: JSON objects with an {@code op} field, otherwise read like imported records.
+ */
 public final class Operations {
     private Operations() {}
 
     /**
-     * @param most larger batches are refused
-     * @throws IOException naming the line of a record that is no operation
+     * @param most the maximum number of operations
+     * @throws IOException if an operation is invalid or there are too many
      */
     public static List<BatchItem> read(InputStream in, String name, int most) throws IOException {
         List<BatchItem> items = new ArrayList<>();

@@ -5,24 +5,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Facts about a file with records that the file does not contain itself.
+ * The settings for parsing an input file.
  *
- * @param encoding of its text; empty for that of its byte-order mark, else UTF-8
- * @param values how values are written where the format leaves that open
- * @param ignored members or columns that are left out
+ * @param encoding the charset of a file without a byte order mark; empty to detect it
+ * @param values the encoding of values, if the format does not define it
+ * @param ignored the fields or columns to discard
  */
 public record ReadOptions(InputFormat format, Optional<Charset> encoding, Values values, Set<String> ignored) {
-    /** All from the content. */
+    /** Detects the format and the charset from the content. */
     public static final ReadOptions DEFAULT =
             new ReadOptions(InputFormat.AUTO, Optional.empty(), Values.TEXT, Set.of());
 
-    /** How values are written. */
+    /** How values are interpreted. */
     public enum Values {
-        /** As text, or numbers, which are stored as they are written. */
+        /** Strings and numbers are stored as written. */
         TEXT,
-        /** Each is base64. */
+        /** Every value is decoded from base64. */
         BASE64,
-        /** Lists, objects, true, false and null are stored as their JSON text. */
+        /** Arrays, objects, booleans and null are also accepted, and stored as JSON text. */
         JSON
     }
 

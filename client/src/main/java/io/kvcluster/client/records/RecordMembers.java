@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of one JSON object, or the cells of one row of a table. A form takes the members that it understands. The rest is
- * refused, because it would be lost.
+ * The fields of one JSON object or the cells of one CSV row. A {@link Form} consumes the fields that it understands.
+ * Remaining fields are an error, because their data would be lost.
  */
 final class RecordMembers {
     private final Map<String, Member> left = new LinkedHashMap<>();
@@ -26,10 +26,10 @@ final class RecordMembers {
         OTHER
     }
 
-    /** @param text of a number as it is written */
+    /** @param text the value; a number keeps its original notation */
     record Member(Kind kind, String text) {}
 
-    /** @param line where the record begins, from 1 */
+    /** @param line the line on which the record starts, counting from 1 */
     RecordMembers(long line) {
         this.line = line;
     }
@@ -40,7 +40,7 @@ final class RecordMembers {
 
     void put(String name, Member member) throws IOException {
         if (left.putIfAbsent(name, member) != null) {
-            throw problem("\"" + name + "\" is there twice: which one counts?");
+            throw problem("\"" + name + "\" occurs twice; remove one");
         }
     }
 
@@ -60,19 +60,19 @@ final class RecordMembers {
         return left.remove(name);
     }
 
-    /** The text of a member that must be there. */
+    /** Consumes a required string field. */
     String text(String name) throws IOException {
         Member member = take(name);
         if (member == null) {
-            throw problem("there is no \"" + name + "\"" + (left.isEmpty() ? "" : ", only " + left.keySet()));
+            throw problem("\"" + name + "\" is missing" + (left.isEmpty() ? "" : "; found only " + left.keySet()));
         }
         if (member.kind() != Kind.TEXT) {
-            throw problem("\"" + name + "\" is " + shown(member) + ", but must be a text in double quotes");
+            throw problem("\"" + name + "\" is " + shown(member) + ", but must be a string");
         }
         return member.text();
     }
 
-    /** The text of a member that may be missing. */
+    /** Consumes an optional string field. */
     Optional<String> optionalText(String name) throws IOException {
         Member member = left.get(name);
         if (member == null || member.kind() == Kind.NULL) {
@@ -82,7 +82,7 @@ final class RecordMembers {
         return Optional.of(text(name));
     }
 
-    /** A whole number that may be missing; 0 then. */
+    /** Consumes an optional integer field, which defaults to 0. */
     long number(String name) throws IOException {
         Member member = take(name);
         if (member == null) {
@@ -91,27 +91,27 @@ final class RecordMembers {
         try {
             return Long.parseLong(member.text());
         } catch (NumberFormatException _) {
-            throw problem("\"" + name + "\" is " + shown(member) + ", but must be a whole number");
+            throw problem("\"" + name + "\" is " + shown(member) + ", but must be an integer");
         }
     }
 
-    /** The same for a number of 64 bits without a sign. */
+    /** Consumes an optional unsigned 64-bit integer field, which defaults to 0. */
     long unsigned(String name) throws IOException {
         Member member = take(name);
         try {
             return member == null ? 0 : Long.parseUnsignedLong(member.text());
         } catch (NumberFormatException _) {
-            throw problem("\"" + name + "\" is " + member.text() + ", but must be a whole number");
+            throw problem("\"" + name + "\" is " + member.text() + ", but must be a non-negative integer");
         }
     }
 
-    /** The text of a member that stays; empty when it is missing. */
+    /** Returns the text of a field without consuming it, or an empty string if it is missing. */
     String peek(String name) {
         Member member = left.get(name);
         return member == null ? "" : member.text();
     }
 
-    /** The text as a key, which later messages name. */
+    /** Converts text to a key, and remembers the key for error messages. */
     ByteString key(String text, boolean base64) throws IOException {
         ByteString bytes = bytes(text, base64, "the key");
         key = base64 && !bytes.isValidUtf8() ? text : bytes.toStringUtf8();
@@ -126,11 +126,11 @@ final class RecordMembers {
         }
     }
 
-    /** The value, as the option says where its kind leaves that open. */
+    /** Consumes the value field and interprets it as the option specifies. */
     ByteString value(ReadOptions.Values values) throws IOException {
         Member member = take("value");
         if (member == null) {
-            throw problem("there is no \"value\"" + (left.isEmpty() ? "" : ", only " + left.keySet()));
+            throw problem("\"value\" is missing" + (left.isEmpty() ? "" : "; found only " + left.keySet()));
         }
         return switch (member.kind()) {
             case TEXT -> bytes(member.text(), values == ReadOptions.Values.BASE64, "the value");
@@ -142,24 +142,28 @@ final class RecordMembers {
             }
             case NULL, OTHER -> {
                 if (values != ReadOptions.Values.JSON) {
-                    throw problem("the value is " + shown(member) + ", but must be a text. "
-                            + "With --values json it is stored as this JSON text");
+                    throw problem("the value is " + shown(member)
+                            + ", but must be a string. Use --values json to store it as JSON text");
                 }
                 yield bytes(member.text(), false, "the value");
             }
         };
     }
 
-    /** @param ignorable whether the command has an option to leave members out */
+    /**
+     * Fails if any field has not been consumed.
+     *
+     * @param ignorable whether the command has the {@code --ignore} option
+     */
     void refuseRest(boolean ignorable) throws IOException {
         if (!left.isEmpty()) {
             String name = left.keySet().iterator().next();
             Member member = left.values().iterator().next();
-            throw problem("\"" + name + "\" (" + shown(member) + ") has no meaning here and would be lost."
+            throw problem("\"" + name + "\" (" + shown(member) + ") is an unknown field and would be lost."
                     + (name.toLowerCase(Locale.ROOT).contains("expir")
                             ? " For an expiry, use \"ttl\": \"60s\" or \"expiresAt\": \"2030-01-31T12:00:00Z\"."
                             : "")
-                    + (ignorable ? " To leave it out: --ignore " + name : ""));
+                    + (ignorable ? " To discard it: --ignore " + name : ""));
         }
     }
 

@@ -7,25 +7,29 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 
-/** Records in the order of the input, read as they are asked for. One thread. */
+/** Streams records in input order. Not thread-safe. */
 public interface RecordSource extends Closeable {
-    /** @throws IOException when the input cannot be read, or naming the line that breaks its format */
+    /**
+     * Returns the next record, or empty at the end of the input.
+     *
+     * @throws IOException if the input cannot be read or a record is invalid
+     */
     Optional<Entry> next() throws IOException;
 
-    /** Where the record that was given last begins, from 1. */
+    /** Returns the line on which the last returned record starts, counting from 1. */
     long line();
 
-    /** The detected format in words; known after the first record was read. */
+    /** Describes the detected format. Complete only after the first record has been read. */
     String form();
 
-    /** Signs that the input read so far is incomplete or was misunderstood, as sentences. */
+    /** Returns warnings that the input read so far may be incomplete or misinterpreted. */
     default List<String> warnings() {
         return List.of();
     }
 
     /**
-     * @param name of the file, for messages
-     * @throws IOException when it is in no form that is read here, saying how to bring it into one
+     * @param name the file name, for error messages
+     * @throws IOException if the format is not supported
      */
     static RecordSource open(InputStream in, String name, ReadOptions options) throws IOException {
         BufferedInputStream plain = Unpacked.of(in, name);

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/** The bytes of a file without their compression, which is known by its first bytes, whatever the file is called. */
+/** Decompresses gzip input, which is detected by its magic number and not by the file name. */
 final class Unpacked extends FilterInputStream {
     private static final int LOOK = 8;
     private static final int MOST_LAYERS = 3;
@@ -21,12 +21,12 @@ final class Unpacked extends FilterInputStream {
         this.name = name;
     }
 
-    /** @throws IOException for other compressions, naming the command that unpacks them */
+    /** @throws IOException for other compression formats; the message names a command that decompresses them */
     static BufferedInputStream of(InputStream in, String name) throws IOException {
         BufferedInputStream plain = new BufferedInputStream(in, 1 << 16);
         for (int layer = 0; begin(plain).startsWith("1f8b"); layer++) {
             if (layer == MOST_LAYERS) {
-                throw new IOException(name + " is packed by gzip more than " + MOST_LAYERS + " times");
+                throw new IOException(name + " is gzip-compressed more than " + MOST_LAYERS + " times");
             }
             plain = new BufferedInputStream(new Unpacked(new GZIPInputStream(plain, 1 << 16), name), 1 << 16);
         }
@@ -40,19 +40,20 @@ final class Unpacked extends FilterInputStream {
         refuse(begin, "28b52ffd", name, "zstd -dc");
         refuse(begin, "425a68", name, "bzip2 -dc");
         if (begin.startsWith("504b0304")) {
-            throw new IOException(name + " is a ZIP archive or a spreadsheet. Unpack it on the way: unzip -p " + name
-                    + " | kv import -   A spreadsheet is read when it is saved as CSV with the columns key and value");
+            throw new IOException(name + " is a ZIP archive or a spreadsheet. Extract an archive with: unzip -p " + name
+                    + " | kv import -   Save a spreadsheet as CSV with the columns key and value");
         }
         if (begin.startsWith("5245444953")) {
-            throw new IOException(name + " is a snapshot file (RDB) of Redis, which is not read here."
-                    + " Take the records from the server: redis-dump -u HOST:PORT | kv import -");
+            throw new IOException(
+                    name
+                            + " is a Redis snapshot (RDB), which is not supported. Export from the server instead: redis-dump -u HOST:PORT | kv import -");
         }
     }
 
     private static void refuse(String begin, String magic, String name, String command) throws IOException {
         if (begin.startsWith(magic)) {
-            throw new IOException(name + " is compressed in a way that is not read here; unpack it on the way: "
-                    + command + " " + name + " | kv import -");
+            throw new IOException(name + " uses an unsupported compression format. Decompress it with: " + command + " "
+                    + name + " | kv import -");
         }
     }
 
@@ -74,8 +75,7 @@ final class Unpacked extends FilterInputStream {
         try {
             return in.read(bytes, offset, length);
         } catch (EOFException | ZipException e) {
-            throw new IOException(
-                    name + " is cut off or damaged: its gzip data does not end as it should. Copy it again", e);
+            throw new IOException(name + " is truncated or corrupt: its gzip data is invalid. Copy the file again", e);
         }
     }
 }

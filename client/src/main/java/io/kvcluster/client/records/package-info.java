@@ -1,8 +1,13 @@
 /**
- * Reads records from files of many programs. {@link io.kvcluster.client.records.RecordSource#open} handles each file in steps:
- * {@code Unpacked} looks at its first bytes and unpacks it, {@code InputText} decodes it, and one reader a format makes records:
- * {@code JsonRecords}, {@code CsvRecords}, {@code DebianPackages}. A {@code Form} knows the meaning of a record's members or
- * columns. Each problem names its line, the value and a way out.
+ * Parsers for the input of {@code kv import} and {@code kv batch}.
+ *
+ * <p>{@link io.kvcluster.client.records.RecordSource#open} builds a pipeline: {@link
+ * io.kvcluster.client.records.Unpacked} decompresses the file, {@link io.kvcluster.client.records.InputText} decodes
+ * it, and a JSON, CSV or Debian reader produces records. A {@link io.kvcluster.client.records.Form} interprets the
+ * fields of each record.
+ *
+ * <p>Data that cannot be stored is rejected unless the user chooses to ignore it. Errors name the line, the value and
+ * the fix. The readers are not thread-safe.
  */
 @NullMarked
 package io.kvcluster.client.records;

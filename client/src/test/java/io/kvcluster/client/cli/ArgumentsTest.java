@@ -24,7 +24,7 @@ class ArgumentsTest {
     void bytesThatAreNoTextAreRefused() {
         byte[] typed = "java\0get\0\u00fc\0".getBytes(ISO_8859_1);
         assertThatThrownBy(() -> Arguments.exact(new String[] {"get", LOST}, typed, UTF_8))
-                .hasMessageContaining("argument 2 is no UTF-8: its bytes are fc")
+                .hasMessageContaining("argument 2 is not valid UTF-8: its bytes are fc")
                 .hasMessageContaining("--base64");
     }
 

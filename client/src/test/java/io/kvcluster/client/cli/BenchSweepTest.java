@@ -51,7 +51,7 @@ class BenchSweepTest {
         assertThat(json.path("runs").get(3).path("behind").isIntegralNumber()).isTrue();
         String html = Files.readString(report);
         assertThat(html)
-                .contains("quorum, 50% reads, 100/s asked")
+                .contains("quorum, 50% reads, 100/s target")
                 .contains("--rate=50,100")
                 .doesNotContain("<script");
         // Nothing is fetched: the only addresses in it are names of XML vocabularies.

@@ -40,12 +40,12 @@ class EqualReplicasTest {
         cluster.node(2).showAs(false);
         Kv verify = Kv.run("verify", server, "--equal", "--limit=200ms");
         assertThat(verify.code()).isEqualTo(1);
-        assertThat(verify.out()).contains("not told by fake-2");
+        assertThat(verify.out()).contains("no response from fake-2");
     }
 
     @Test
     void itIsOneQuestionOrTheOther() {
-        assertThat(Kv.run("verify", server).err()).contains("give either --acked FILE or --equal");
+        assertThat(Kv.run("verify", server).err()).contains("specify either --acked FILE or --equal");
         assertThat(Kv.run("verify", server, "--equal", "--acked=x").code()).isEqualTo(2);
     }
 }

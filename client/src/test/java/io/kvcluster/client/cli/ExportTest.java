@@ -120,7 +120,7 @@ class ExportTest {
         // What was on its way when it was cut off has no line in the progress.
         Files.writeString(file(), Files.readString(file()) + "{\"key\":\"torn");
         cluster.nodes().forEach(node -> node.always(FakeNode.SERVE));
-        assertThat(export().err()).contains("exists already");
+        assertThat(export().err()).contains("already exists");
         Kv resumed = export("--resume");
         assertThat(resumed.code()).as(resumed.err()).isEqualTo(0);
         assertThat(Files.readAllLines(file())).hasSize(KEYS + 1);
@@ -135,7 +135,7 @@ class ExportTest {
                 "{\"partition\":3,\"after\":\"k\",\"keys\":10,\"bytes\":1000}");
         Kv refused = export("--resume");
         assertThat(refused.code()).isEqualTo(1);
-        assertThat(refused.err()).contains("it is not what that export wrote");
+        assertThat(refused.err()).contains("the file was changed after the export");
         assertThat(file()).hasContent("short");
     }
 

@@ -44,7 +44,7 @@ class ImportAndVerifyTest {
         assertThat(Files.readAllLines(acked())).hasSize(RECORDS).allMatch(line -> line.contains("\"sha256\""));
         Kv verified = verify();
         assertThat(verified.code()).as(verified.out()).isEqualTo(0);
-        assertThat(verified.out()).contains("2,000 acknowledged keys").contains("all there");
+        assertThat(verified.out()).contains("2,000 acknowledged keys").contains("all verified");
     }
 
     @Test
@@ -103,7 +103,7 @@ class ImportAndVerifyTest {
         importAll();
         Kv again = importAll();
         assertThat(again.code()).isEqualTo(1);
-        assertThat(again.err()).contains("exists already").contains("--resume");
+        assertThat(again.err()).contains("already exists").contains("--resume");
     }
 
     @Test
@@ -175,7 +175,7 @@ class ImportAndVerifyTest {
         Kv done = Kv.run("import", server, "--acked", acked().toString(), input().toString());
         assertThat(done.code()).isEqualTo(1);
         assertThat(done.err())
-                .contains("input line 2: the key has half a character")
+                .contains("input line 2: the key has the unpaired surrogate")
                 .contains("Nothing was stored");
         assertThat(cluster.nodes()).allMatch(node -> node.map().isEmpty());
         assertThat(acked()).doesNotExist();
@@ -190,8 +190,8 @@ class ImportAndVerifyTest {
             Kv done = Kv.run("import", server, "-");
             assertThat(done.code()).isEqualTo(1);
             assertThat(done.err())
-                    .contains("standard input line 2, key 'b': there is no \"value\"")
-                    .contains("Of the records before it 1 are stored");
+                    .contains("standard input line 2, key 'b': \"value\" is missing")
+                    .contains("Records stored before this error: 1.");
         } finally {
             System.setIn(before);
         }
@@ -272,7 +272,7 @@ class ImportAndVerifyTest {
         Kv verified = Kv.run("verify", server, "--timeout=1s", "--acked", acked().toString());
         assertThat(verified.code()).isEqualTo(1);
         assertThat(verified.out()).contains("unreadable").contains("CANNOT_SAY");
-        assertThat(verified.err()).contains("Unreadable is not lost");
+        assertThat(verified.err()).contains("An unreadable key is not necessarily lost");
     }
 
     @Test

@@ -71,7 +71,7 @@ class KubectlPluginTest {
         assertThat(status.code()).as(status.text()).isZero();
         assertThat(status.text()).contains("shop Ready").contains("2 of 2 up");
         Run repair = run("repair", "--no-wait", "--timeout", "60s", "--context=lab", "-n", "prod", "shop");
-        assertThat(repair.text()).contains("begun on 2 of 2 nodes");
+        assertThat(repair.text()).contains("started on 2 of 2 nodes");
         assertThat(Files.readString(directory.resolve("asked")))
                 .contains("--context=lab port-forward --address 127.0.0.1 --namespace prod pod/fake-1 :50051");
         List<String> forwards = Files.readAllLines(directory.resolve("forwards"));
@@ -88,7 +88,7 @@ class KubectlPluginTest {
                 .contains("patch kvcluster shop --type merge")
                 .containsPattern("podTemplate.*annotations.*restarted-at\":\"20");
         assertThat(run("swap").code()).isEqualTo(2);
-        assertThat(run("ring", "a", "b").text()).contains("two clusters are named: a and b");
+        assertThat(run("ring", "a", "b").text()).contains("expected one cluster name, but got a and b");
     }
 
     private record Run(int code, String text) {}

@@ -189,14 +189,14 @@ class KvCommandsTest {
         assertThat(put.err())
                 .contains("was not applied")
                 .contains("NOT_ENOUGH_REPLICAS")
-                .contains("try again");
+                .contains("temporary: retry");
     }
 
     @Test
     void withoutAServerTheSentenceNamesTheAddressAndTheWayOut() {
         Kv status = Kv.run("status", "--server", "127.0.0.1:1", "--timeout", "300ms");
         assertThat(status.code()).isEqualTo(1);
-        assertThat(status.err()).contains("no answer from 127.0.0.1:1").contains("$KV_SERVER");
+        assertThat(status.err()).contains("no response from 127.0.0.1:1").contains("$KV_SERVER");
     }
 
     @Test
@@ -251,9 +251,10 @@ class KvCommandsTest {
         Files.writeString(
                 file,
                 "{\"op\":\"put\",\"key\":\"a\\ud83d\",\"value\":\"1\"}{\"op\":\"get\",\"key\":\"a\",\"level\":\"all\"}");
-        assertThat(Kv.run("batch", server, file.toString()).err()).contains("line 1: the key has half a character");
+        assertThat(Kv.run("batch", server, file.toString()).err())
+                .contains("line 1: the key has the unpaired surrogate");
         Files.writeString(file, "{\"op\":\"get\",\"key\":\"a\",\"level\":\"all\"}");
-        assertThat(Kv.run("batch", server, file.toString()).err()).contains("\"level\" (\"all\") has no meaning");
+        assertThat(Kv.run("batch", server, file.toString()).err()).contains("\"level\" (\"all\") is an unknown field");
     }
 
     @Test
@@ -316,6 +317,6 @@ class KvCommandsTest {
         assertThat(move.path("copyEpoch").asLong()).isEqualTo(2);
         assertThat(move.path("replicas").path(0).path("name").asText())
                 .isEqualTo(cluster.ring().target(partition).getFirst().getName());
-        assertThat(Kv.run("mapping", server, "k").out()).contains("it moves (COPY), and will then be at");
+        assertThat(Kv.run("mapping", server, "k").out()).contains("the partition is moving (COPY) to these replicas:");
     }
 }

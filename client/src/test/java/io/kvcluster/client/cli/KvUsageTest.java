@@ -25,6 +25,7 @@ class KvUsageTest {
                 "get k --base64                        | is not base64",
                 "get k -o xml                          | xml",
                 "put k v --context !!                  | is not base64",
+                "local up --nodes 3                    | must be started through the bin/kv launcher",
                 "delete --prefix=p                     | Pass the prefix as KEY: kv delete --prefix p",
                 "import                                | FILE",
                 "import x --format xml                 | must be one of auto, json, json-lines, csv, consul, etcd, redis, debian-packages",
@@ -34,7 +35,7 @@ class KvUsageTest {
                 "bench --value-size 1048577            | value-size is 1048577",
                 "bench --distribution normal           | normal",
                 "bench --concurrency 50,0              | concurrency is 0, but must be 1..10000",
-                "bench --rate 0                        | rate is 0.0, but must be 0.1..1000000 a second",
+                "bench --rate 0                        | rate is 0.0, but must be 0.1..1000000 per second",
                 "bench --reads 1,2,3,4,5,6,7,8,9 --concurrency 1,2,3,4,5,6,7,8 | at most 64"
             })
     void wrongArgumentsAreExitCode2AndASentence(String arguments, String sentence) {
@@ -55,6 +56,20 @@ class KvUsageTest {
         assertThat(help.code()).isEqualTo(0);
         assertThat(help.out()).contains("Usage: kv " + command).contains("--server");
         assertThat(Kv.run("--help").out()).contains("  " + command);
+    }
+
+    @Test
+    void helpListsLocal() {
+        assertThat(Kv.run("--help").out()).containsPattern("(?m)^  local +Run a cluster on this machine");
+    }
+
+    @Test
+    void everyCommandSummaryIsACompleteSentence() {
+        String help = Kv.run("--help").out();
+        String commands = help.split("Commands:\\R", 2)[1].split("\\R\\R", 2)[0];
+        assertThat(commands.split("\\R(?=  \\w)"))
+                .anyMatch(summary -> summary.startsWith("  batch"))
+                .allSatisfy(summary -> assertThat(summary).endsWith("."));
     }
 
     @Test

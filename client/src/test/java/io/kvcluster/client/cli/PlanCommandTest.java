@@ -63,11 +63,11 @@ class PlanCommandTest {
         assertThat(plan.out().lines())
                 .contains(
                         "ns/demo at epoch 7, to 5 members, 3 copies, quorums 2/2",
-                        "62 of 64 partitions move, 76 copies, about 3.0 MiB",
-                        "on the way no partition has fewer than 3 copies; 9 distinct sets of members afterwards",
+                        "62 of 64 partitions move, 76 replicas to copy, about 3.0 MiB",
+                        "every partition keeps at least 3 replicas during the rebalance; 9 distinct replica sets afterwards",
                         "demo-0   stays      0      26       0 B",
                         "demo-4   joins     38       0   1.5 MiB",
-                        "it would be held up: demo-2 does not serve");
+                        "the change would be blocked: demo-2 does not serve");
     }
 
     @Test
@@ -102,14 +102,14 @@ class PlanCommandTest {
     @Test
     void anythingElseIsASentence() {
         body = "<html>";
-        assertThat(plan().err()).contains("is no operator of kvcluster: HTTP 200");
+        assertThat(plan().err()).contains("is not a kvcluster operator: HTTP 200");
         assertThat(plan("--cluster=demo").err())
-                .contains("--cluster is 'demo' but must be NAMESPACE/NAME, as in default/demo");
+                .contains("--cluster is 'demo', but must be NAMESPACE/NAME, as in default/demo");
         assertThat(plan("--cluster=demo").code()).isEqualTo(2);
         assertThat(plan("--replicas=many").err()).contains("--replicas", "many");
         stop();
         Kv alone = plan();
         assertThat(alone.code()).isEqualTo(1);
-        assertThat(alone.err()).contains("the operator does not answer at localhost:");
+        assertThat(alone.err()).contains("no response from the operator at localhost:");
     }
 }

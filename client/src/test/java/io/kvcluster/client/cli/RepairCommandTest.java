@@ -27,7 +27,7 @@ class RepairCommandTest {
                 .contains("fake-2          32")
                 .contains("3.1 KiB")
                 .contains("16 partitions in ")
-                .contains("the replicas that answer are equal");
+                .contains("all responding replicas are equal");
         assertThat(cluster.nodes())
                 .allSatisfy(
                         node -> assertThat(node.repair.requests()).containsExactly(RepairRequest.getDefaultInstance()));
@@ -55,9 +55,7 @@ class RepairCommandTest {
         Kv repair = Kv.run("repair", server);
         assertThat(repair.code()).isEqualTo(1);
         assertThat(repair.out()).contains("fake-1").doesNotContain("fake-2");
-        assertThat(repair.err())
-                .contains("fake-2 has no part in it: it is down")
-                .contains("kv nodes");
+        assertThat(repair.err()).contains("fake-2 was skipped: it is down").contains("kv nodes");
         assertThat(cluster.node(2).repair.requests()).isEmpty();
     }
 
@@ -67,8 +65,8 @@ class RepairCommandTest {
         Kv repair = Kv.run("repair", server, "--limit=1s");
         assertThat(repair.code()).isEqualTo(1);
         assertThat(repair.err())
-                .contains("not through within 1s: 32 pairs are left")
-                .contains("It goes on by itself");
+                .contains("did not finish within 1s: 32 replica pairs remain")
+                .contains("The repair continues in the background");
     }
 
     @Test
@@ -76,7 +74,7 @@ class RepairCommandTest {
         cluster.node(1).repair.differ();
         Kv repair = Kv.run("repair", server);
         assertThat(repair.code()).isEqualTo(0);
-        assertThat(repair.out()).contains("the replicas of 16 differ at this moment");
+        assertThat(repair.out()).contains("the replicas of 16 partitions currently differ");
         assertThat(repair.err()).contains("kv repair --full");
     }
 
@@ -85,10 +83,10 @@ class RepairCommandTest {
         cluster.nodes().forEach(node -> node.repair.stick());
         Kv begun = Kv.run("repair", server, "--no-wait");
         assertThat(begun.code()).as(begun.err()).isEqualTo(0);
-        assertThat(begun.out()).contains("begun on 3 of 3 nodes");
+        assertThat(begun.out()).contains("started on 3 of 3 nodes");
         assertThat(Kv.run("status", server).out()).contains("96 pairs of replicas may differ");
         Kv cancelled = Kv.run("repair", server, "--cancel");
-        assertThat(cancelled.out()).contains("ended on 3 of 3 nodes");
+        assertThat(cancelled.out()).contains("cancelled on 3 of 3 nodes");
         assertThat(Kv.run("status", server).out()).contains("no pair of replicas is known to differ");
         assertThat(cluster.nodes()).extracting(FakeNode::name).hasSize(3);
     }
@@ -100,15 +98,15 @@ class RepairCommandTest {
         assertThat(partition.err()).contains("partitions names 99: 0..15 is allowed");
         Kv both = Kv.run("repair", server, "--cancel", "--full");
         assertThat(both.code()).isEqualTo(2);
-        assertThat(both.err()).contains("--cancel ends all repair");
+        assertThat(both.err()).contains("--cancel stops all repairs");
     }
 
     @Test
     void statusTellsHowReplicasAreKeptEqual() {
         Kv status = Kv.run("status", server);
         assertThat(status.out())
-                .contains("repair       no pair of replicas is known to differ; last round of exchanges not yet")
-                .contains("9 hints wait")
+                .contains("repair       no pair of replicas is known to differ; last full round not yet")
+                .contains("9 hints pending")
                 .contains("15 tombstones")
                 .doesNotContain("scrub");
         JsonNode json = Kv.run("status", server, "-o", "json").json().path("repair");

@@ -88,7 +88,7 @@ class RecordSourceTest {
     void aCodePageIsToldByItsLineAndReadWhenItIsNamed() throws IOException {
         byte[] text = TWO.getBytes("windows-1252");
         assertThatThrownBy(() -> read(text, ReadOptions.DEFAULT))
-                .hasMessage("line 2: byte FC is no UTF-8. Older programs write a code page: name it, for example"
+                .hasMessage("line 2: byte FC is not valid UTF-8. Specify the file's encoding, for example"
                         + " with --encoding windows-1252");
         ReadOptions named = new ReadOptions(
                 InputFormat.AUTO, Optional.of(Charset.forName("windows-1252")), ReadOptions.Values.TEXT, Set.of());
@@ -101,23 +101,23 @@ class RecordSourceTest {
             delimiter = '~',
             quoteCharacter = '\0',
             value = {
-                "{'key': 1, 'value': 'v'}                              ~ \"key\" is 1, but must be a text",
-                "{'key': 'k'}                                          ~ key 'k': there is no \"value\"",
-                "{'name': 'k', 'value': 'v'}                           ~ there is no \"key\", only [name, value]",
+                "{'key': 1, 'value': 'v'}                              ~ \"key\" is 1, but must be a string",
+                "{'key': 'k'}                                          ~ key 'k': \"value\" is missing",
+                "{'name': 'k', 'value': 'v'}                           ~ \"key\" is missing; found only [name, value]",
                 "{'key': 'k', 'value': 'v', 'encoding': 'hex'}         ~ must be \"text\" or \"base64\"",
                 "{'key': 'k', 'value': '!', 'encoding': 'base64'}      ~ the value is not base64: \"!\"",
-                "{'key': 'k', 'value': 'v', 'owner': 'me'}             ~ \"owner\" (\"me\") has no meaning here and would be lost. To leave it out: --ignore owner",
-                "{'key': 'k', 'key': 'l', 'value': 'v'}                ~ \"key\" is there twice",
-                "{'key': 'k', 'value': ['v']}                          ~ the value is [\"v\"], but must be a text. With --values json",
+                "{'key': 'k', 'value': 'v', 'owner': 'me'}             ~ \"owner\" (\"me\") is an unknown field and would be lost. To discard it: --ignore owner",
+                "{'key': 'k', 'key': 'l', 'value': 'v'}                ~ \"key\" occurs twice",
+                "{'key': 'k', 'value': ['v']}                          ~ the value is [\"v\"], but must be a string. Use --values json",
                 "{'key': 'k', 'value': null}                           ~ the value is null",
                 "{'key': 'k', 'value': 'v', 'ttl': 60}                 ~ '60' is not a duration such as 500ms",
                 "{'key': 'k', 'value': 'v', 'ttl': '4000d'}            ~ between 1ms and 3650d",
-                "{'key': 'k\\ud83d', 'value': 'v'}                     ~ the key has half a character, \\ud83d without",
-                "{'key': 'k', 'value': 'x\\ud83d\\ude00\\ude00'}       ~ key 'k': the value has half a character, \\ude00 without",
-                "{'key': 'k', 'value': 'v', 'flags': 42}               ~ looks like an export of Consul, but what came before like records of key and value",
-                "{\"key\": \"k\", value: 1}                            ~ this is no JSON from here on: value: 1}",
-                "key,value                                             ~ this is no JSON from here on: key,value",
-                "12                                                    ~ 12 stands where an object",
+                "{'key': 'k\\ud83d', 'value': 'v'}                     ~ the key has the unpaired surrogate \\ud83d, which",
+                "{'key': 'k', 'value': 'x\\ud83d\\ude00\\ude00'}       ~ key 'k': the value has the unpaired surrogate \\ude00, which",
+                "{'key': 'k', 'value': 'v', 'flags': 42}               ~ looks like an export of Consul, but earlier records look like records of key and value",
+                "{\"key\": \"k\", value: 1}                            ~ invalid JSON at: value: 1}",
+                "key,value                                             ~ invalid JSON at: key,value",
+                "12                                                    ~ 12 found where an object",
                 "{'key': 'k', 'value                                   ~ the file ends in the middle of a record",
             })
     void whatCannotBeKeptIsRefusedWithLineValueAndRemedy(String line, String problem) {
@@ -133,17 +133,17 @@ class RecordSourceTest {
             delimiter = '~',
             quoteCharacter = '\0',
             value = {
-                "{'db':0,'key':'h','ttl':-1,'type':'hash','value':{'f':'v'},'size':2} ~ key 'h': it is a hash of Redis",
+                "{'db':0,'key':'h','ttl':-1,'type':'hash','value':{'f':'v'},'size':2} ~ key 'h': it is a Redis hash",
                 "{'key':'a','flags':42,'value':'MQ=='}                                ~ flags are 42 and would be lost",
                 "{'key':'YQ==','mod_revision':2,'value':'MQ==','lease':7}             ~ it has a lease",
                 "{'header':{},'kvs':[{'key':'YQ==','mod_revision':2}]}                ~ --keys-only",
-                "key,value|a,b,c                                                      ~ line 2: \"c\" stands in column 3, which has no name",
-                "key,value,note|a,b,c                                                 ~ line 2, key 'a': \"note\" (\"c\") has no meaning",
+                "key,value|a,b,c                                                      ~ line 2: \"c\" is in column 3, which has no name",
+                "key,value,note|a,b,c                                                 ~ line 2, key 'a': \"note\" (\"c\") is an unknown field",
                 "key,value|a,\"b                                                      ~ line 2: a quote begins here and is never closed",
-                "key,value|a, \"b\"                                                   ~ line 2: a blank stands before the quote",
-                "key,value|a,\"b\"c                                                   ~ line 2: after the closing quote of a cell stands 'c'",
-                "a,1|b,2                                                              ~ input begins with \"a,1\": neither JSON nor a table",
-                "<html>                                                               ~ neither JSON nor a table",
+                "key,value|a, \"b\"                                                   ~ line 2: whitespace precedes the opening quote",
+                "key,value|a,\"b\"c                                                   ~ line 2: the closing quote of a cell is followed by 'c'",
+                "a,1|b,2                                                              ~ input begins with \"a,1\": it is neither JSON nor CSV",
+                "<html>                                                               ~ neither JSON nor CSV",
             })
     void exportsAndTablesThatWouldLoseSomethingAreRefused(String text, String problem) {
         assertThatThrownBy(() -> read(text.replace('\'', '"').replace('|', '\n')))
@@ -212,7 +212,7 @@ class RecordSourceTest {
         "fd377a585a00, xz -dc",
         "28b52ffd, zstd -dc",
         "425a6839, bzip2 -dc",
-        "504b0304, saved as CSV",
+        "504b0304, Save a spreadsheet as CSV",
         "524544495330303131, redis-dump"
     })
     void otherCompressionsSayHow(String begin, String way) {
@@ -224,7 +224,7 @@ class RecordSourceTest {
     void packedDataThatIsCutOffSaysSo() throws IOException {
         byte[] packed = gzip(TWO.repeat(1000).getBytes(UTF_8));
         assertThatThrownBy(() -> read(Arrays.copyOf(packed, packed.length - 20), ReadOptions.DEFAULT))
-                .hasMessageContaining("cut off or damaged");
+                .hasMessageContaining("truncated or corrupt");
     }
 
     @Test
@@ -255,7 +255,7 @@ class RecordSourceTest {
                         all(source);
                     }
                 })
-                .hasMessage("line 5001: this is no JSON from here on: v}");
+                .hasMessage("line 5001: invalid JSON at: v}");
         byte[] latin = (many + "\u00fc").getBytes(ISO_8859_1);
         byte[] mixed = (many).getBytes(UTF_8);
         byte[] end = Arrays.copyOf(mixed, mixed.length + 2);

@@ -33,10 +33,10 @@ import picocli.CommandLine.Spec;
         name = "bench",
         mixinStandardHelpOptions = true,
         description = {
-            "Measures rate, latency and, with --servers, CPU per operation and memory.",
-            "Closed loop: a fixed number of operations is always in flight (--concurrency). Open loop: a fixed rate,",
-            "latency from when each operation was due (--rate). Several values with commas make a sweep.",
-            "Writes keys bench/0, bench/1, …; figures of less than 30 s warm-up mean little."
+            "Measure throughput and latency.",
+            "By default, a fixed number of operations is in flight (closed loop, --concurrency). With --rate, operations start at a fixed rate (open loop), and latency is measured from their scheduled start.",
+            "Options that accept a comma-separated list run one benchmark per combination of values (a sweep, at most 64 runs).",
+            "The benchmark overwrites the keys bench/0, bench/1 and so on. Results with less than 30s of warm-up are unreliable."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchCommand implements Callable<Integer> {
@@ -54,7 +54,8 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "LEVEL,…",
             split = ",",
             defaultValue = "quorum",
-            description = "Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Consistency levels: default, local, one, eventual, quorum, all or strong. Default: ${DEFAULT-VALUE}.")
     private List<Level> levels;
 
     @Option(
@@ -62,14 +63,15 @@ public final class BenchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N,…",
             defaultValue = "50",
-            description = "In flight. Default: ${DEFAULT-VALUE}.")
+            description = "Number of operations in flight, 1 to 10000. Default: ${DEFAULT-VALUE}.")
     private List<Integer> concurrency;
 
     @Option(
             names = "--rate",
             split = ",",
             paramLabel = "N,…",
-            description = "Operations a second, whatever the servers do; instead of --concurrency.")
+            description =
+                    "Start this many operations per second (0.1 to 1000000), regardless of response times. Overrides --concurrency.")
     private @Nullable List<Double> rates;
 
     @Option(
@@ -77,20 +79,28 @@ public final class BenchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "PERCENT,…",
             defaultValue = "50",
-            description = "Of the operations; the others are puts. Default: ${DEFAULT-VALUE}.")
+            description = "Percentage of operations that are reads; the rest are puts. Default: ${DEFAULT-VALUE}.")
     private List<Integer> reads;
 
-    @Option(names = "--distribution", defaultValue = "uniform", description = "uniform (default) or zipfian.")
+    @Option(
+            names = "--distribution",
+            defaultValue = "uniform",
+            description = "Key distribution: uniform or zipfian. Default: ${DEFAULT-VALUE}.",
+            paramLabel = "NAME")
     private KeyDistribution distribution;
 
-    @Option(names = "--keys", defaultValue = "10000", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--keys",
+            defaultValue = "10000",
+            description = "Number of distinct keys, 1 to 10000000. Default: ${DEFAULT-VALUE}.",
+            paramLabel = "N")
     private int keys;
 
     @Option(
             names = "--value-size",
             defaultValue = "1024",
             paramLabel = "BYTES",
-            description = "Default: ${DEFAULT-VALUE}.")
+            description = "Size of each value in bytes, 0 to 1048576. Default: ${DEFAULT-VALUE}.")
     private int valueSize;
 
     @Option(
@@ -98,32 +108,48 @@ public final class BenchCommand implements Callable<Integer> {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Puts all keys once before. On by default.")
+            description = "Write every key once before the warm-up. Default: enabled.")
     private boolean load;
 
-    @Option(names = "--warm-up", defaultValue = "30s", paramLabel = "TIME", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warm-up",
+            defaultValue = "30s",
+            paramLabel = "TIME",
+            description = "Time under load before measuring starts, at most 1h. Default: ${DEFAULT-VALUE}.")
     private Duration warmUp;
 
-    @Option(names = "--duration", defaultValue = "30s", paramLabel = "TIME", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--duration",
+            defaultValue = "30s",
+            paramLabel = "TIME",
+            description = "Measurement time per run, 100ms to 24h. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Option(
             names = "--settle",
             defaultValue = "5s",
             paramLabel = "TIME",
-            description = "Warm-up of the second and later steps of a sweep. Default: ${DEFAULT-VALUE}.")
+            description = "Warm-up time for the second and later runs of a sweep. Default: ${DEFAULT-VALUE}.")
     private Duration settle;
 
     @Option(
             names = "--channels",
             defaultValue = "1",
-            description = "Connections to each node. Default: ${DEFAULT-VALUE}.")
+            description = "Number of connections per node, 1 to 16. Default: ${DEFAULT-VALUE}.",
+            paramLabel = "N")
     private int channels;
 
-    @Option(names = "--threads", description = "Network threads. Default: 1, with more than 2 processors 2.")
+    @Option(
+            names = "--threads",
+            description = "Number of network threads, 1 to 64. Default: 2 with more than two CPUs, otherwise 1.",
+            paramLabel = "N")
     private @Nullable Integer threads;
 
-    @Option(names = "--seed", defaultValue = "1", description = "Of all choices. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--seed",
+            defaultValue = "1",
+            description = "Random seed for the choice of operations, keys and values. Default: ${DEFAULT-VALUE}.",
+            paramLabel = "N")
     private long seed;
 
     @Option(
@@ -131,20 +157,20 @@ public final class BenchCommand implements Callable<Integer> {
             arity = "0..1",
             fallbackValue = "auto",
             paramLabel = "HOST:PORT,…",
-            description = "Also reads the nodes' /metrics before and after: CPU per operation and memory. "
-                    + "Without a value: port 8080 of each node's address.")
+            description =
+                    "Report the nodes' CPU time per operation and memory usage, scraped from /metrics at these addresses. Without a value, use port 8080 of every node. Default: disabled.")
     private @Nullable String servers;
 
-    @Option(names = "--result", paramLabel = "FILE", description = "Writes the result as JSON to FILE.")
+    @Option(names = "--result", paramLabel = "FILE", description = "Write the results to FILE as JSON.")
     private @Nullable Path resultFile;
 
     @Option(
             names = "--report",
             paramLabel = "FILE",
-            description = "Writes tables and plots to FILE, one HTML page that stands alone.")
+            description = "Write tables and plots to FILE as a self-contained HTML page.")
     private @Nullable Path reportFile;
 
-    @Option(names = "--plots", paramLabel = "FOLDER", description = "Writes each plot as SVG into FOLDER.")
+    @Option(names = "--plots", paramLabel = "FOLDER", description = "Write each plot to FOLDER as an SVG file.")
     private @Nullable Path plotsFolder;
 
     @Override

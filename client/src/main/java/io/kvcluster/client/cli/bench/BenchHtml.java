@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** A bench as one HTML page that needs nothing but itself. */
+/** Renders benchmark results as a self-contained HTML page. */
 final class BenchHtml {
     private final List<BenchRun> runs;
     private final Instant started;
@@ -32,7 +32,7 @@ final class BenchHtml {
     String page() throws JsonProcessingException {
         head();
         if (runs.size() > 1) {
-            html.raw("<h2>How the runs compare</h2>\n");
+            html.raw("<h2>Comparison of runs</h2>\n");
             table(runs);
             plots(BenchPlots.comparison(runs));
         }
@@ -58,7 +58,7 @@ final class BenchHtml {
                 .max(Comparator.comparingDouble(run -> run.result().perSecond()))
                 .orElseThrow();
         html.raw("<div class=\"tiles\">");
-        html.tile(Units.count(best.result().perSecond()), runs.size() == 1 ? "op/s" : "op/s at best: " + best.title());
+        html.tile(Units.count(best.result().perSecond()), runs.size() == 1 ? "op/s" : "peak op/s: " + best.title());
         if (runs.size() == 1) {
             tiles("reads", best.result().reads());
             tiles("puts", best.result().puts());
@@ -153,9 +153,9 @@ final class BenchHtml {
 
     private void notes() {
         BenchPlan plan = runs.getFirst().plan();
-        html.raw("<h2>How it was measured</h2>\n");
+        html.raw("<h2>Method</h2>\n");
         html.add(
-                "<p>%s; warm-up %s, measured %.0f s a run; seed %s; client: %s processors, Java %s.</p>",
+                "<p>%s; warm-up %s, measured for %.0f s per run; seed %s; client: %s CPUs, Java %s.</p>",
                 BenchReport.workload(plan),
                 Units.duration(plan.warmUp()),
                 runs.getFirst().result().seconds(),
@@ -164,9 +164,9 @@ final class BenchHtml {
                 Runtime.version());
         html.raw(
                 plan.pace() instanceof Pace.Open
-                        ? "<p>Open loop: operations were due at even distances, and latency counts from when each was due, sent or not.</p>\n"
-                        : "<p>Closed loop: each of the operations in flight is followed by the next when it has its outcome; a slow server is asked less.</p>\n");
+                        ? "<p>Open loop: operations are scheduled at fixed intervals. Latency is measured from the scheduled start, even if the operation was sent later.</p>\n"
+                        : "<p>Closed loop: a new operation starts whenever one completes, so a slower server receives fewer requests.</p>\n");
         html.raw(
-                "<p>Latency is of whole operations, retries included; failed operations have none. CPU is that of the server processes over the measured time, divided by the operations answered.</p>\n");
+                "<p>Latency includes retries and excludes failed operations. CPU per operation is the CPU time of the server processes during the measurement, divided by the number of successful operations.</p>\n");
     }
 }

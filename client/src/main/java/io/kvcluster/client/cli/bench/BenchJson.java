@@ -10,7 +10,7 @@ import io.kvcluster.client.cli.common.Output;
 import java.time.Instant;
 import java.util.List;
 
-/** The figures of a bench for programs: one run at the top level, several of them in {@code runs}. */
+/** Renders benchmark results as JSON. A single run is at the top level; a sweep is in the array {@code runs}. */
 final class BenchJson {
     private BenchJson() {}
 

@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** The plots of a bench: of a sweep, how runs compare; of each run, how it went over time. */
+/** Builds the plots of a benchmark: comparisons between the runs of a sweep, and details of each run. */
 final class BenchPlots {
     private BenchPlots() {}
 
-    /** @param name of its file, without ending */
+    /** @param name the file name without its extension */
     record Plot(String name, String svg) {}
 
     static List<Plot> of(List<BenchRun> runs) {
@@ -33,7 +33,7 @@ final class BenchPlots {
         return plots;
     }
 
-    /** How runs compare: over the pace when that varies, else side by side. */
+    /** Compares runs, as line charts if the concurrency or rate varies and as bar charts otherwise. */
     static List<Plot> comparison(List<BenchRun> runs) {
         List<Plot> plots = new ArrayList<>();
         plots.add(new Plot(
@@ -43,12 +43,12 @@ final class BenchPlots {
                 "latency-p50", compared("Median latency", "ms", true, runs, run -> worst(run, Latencies::p50) / 1e3)));
         plots.add(new Plot(
                 "latency-p99",
-                compared("99th percentile of latency", "ms", true, runs, run -> worst(run, Latencies::p99) / 1e3)));
+                compared("99th percentile latency", "ms", true, runs, run -> worst(run, Latencies::p99) / 1e3)));
         if (runs.stream().allMatch(run -> run.serverCpuMicros().isPresent())) {
             plots.add(new Plot(
                     "server-cpu",
                     compared(
-                            "CPU of the servers for one operation",
+                            "Server CPU time per operation",
                             "µs",
                             false,
                             runs,
@@ -104,7 +104,7 @@ final class BenchPlots {
                 })
                 .toList();
         boolean open = runs.getFirst().plan().pace() instanceof Pace.Open;
-        LineChart chart = LineChart.of(title, open ? "operations asked a second" : "operations in flight", unit, lines)
+        LineChart chart = LineChart.of(title, open ? "target rate (op/s)" : "operations in flight", unit, lines)
                 .withXLabels(runs.stream()
                         .map(BenchRun::paceValue)
                         .distinct()
@@ -114,7 +114,7 @@ final class BenchPlots {
         return (logarithmic ? chart.withLogarithmicY() : chart).svg();
     }
 
-    /** Paces are spread by their logarithm: 1, 10 and 100 at equal distances. */
+    /** Returns the x coordinate of a concurrency or rate on a logarithmic axis. */
     private static double position(double pace) {
         return Math.log10(pace);
     }
@@ -168,7 +168,7 @@ final class BenchPlots {
                 .mapToObj(percentile -> new LineChart.XLabel(
                         nines(percentile), percentile == 0 ? "min" : "p" + Units.plain(percentile)))
                 .toList();
-        return LineChart.of("Latency by percentile", "share of the operations that were at least as fast", "ms", lines)
+        return LineChart.of("Latency by percentile", "percentile", "ms", lines)
                 .withLogarithmicY()
                 .withXLabels(labels)
                 .svg();
@@ -186,7 +186,7 @@ final class BenchPlots {
         }
     }
 
-    /** 90 -> 1, 99 -> 2, 99.9 -> 3: the tail gets the room that it deserves. */
+    /** Maps 90 to 1, 99 to 2 and 99.9 to 3, which stretches the tail of the distribution. */
     private static double nines(double percentile) {
         return -Math.log10(1 - percentile / 100);
     }

@@ -6,7 +6,7 @@ import io.kvcluster.client.cli.common.Units;
 import java.time.Duration;
 import java.util.Locale;
 
-/** The progress line of a running bench. One thread. */
+/** Formats the progress line of a running benchmark. Not thread-safe. */
 final class BenchProgress {
     private final Bench bench;
     private final BenchPlan plan;
@@ -29,7 +29,7 @@ final class BenchProgress {
         Bench.Phase now = bench.phase();
         long nanos = System.nanoTime();
         long count = now == Bench.Phase.LOAD ? bench.loaded() : bench.answered();
-        if (now != phase) { // the first line of a phase has no interval to tell a rate of
+        if (now != phase) { // The first line of a phase has no interval from which to compute a rate.
             phase = now;
             phaseBegin = nanos;
             lastCount = count;

@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The figures of a bench for people at a terminal. */
+/** Renders benchmark results as text for a terminal. */
 final class BenchReport {
     private BenchReport() {}
 
@@ -39,8 +39,7 @@ final class BenchReport {
         table.print(out);
         run.errors().forEach((reason, count) -> out.println("errors   " + reason + ": " + Units.count(count)));
         if (result.reads().notFound() > 0) {
-            out.println(
-                    "reads that found nothing: " + Units.count(result.reads().notFound()));
+            out.println("reads of missing keys: " + Units.count(result.reads().notFound()));
         }
         if (run.fellBehind()) {
             out.println("\n" + behind(run));
@@ -55,10 +54,10 @@ final class BenchReport {
     }
 
     static String behind(BenchRun run) {
-        return run.title() + ": the rate was not kept, "
+        return run.title() + ": the target rate was not sustained; "
                 + Units.count(run.result().behind().orElse(0))
-                + " operations were due and unanswered at the end. Latencies grow as long as such a run lasts: ask for less than "
-                + Units.count(run.result().perSecond()) + " a second.";
+                + " operations were overdue at the end. Latency grows with the length of such a run. Use a --rate below "
+                + Units.count(run.result().perSecond()) + " per second.";
     }
 
     private static void row(Table table, String name, Latencies latencies) {
@@ -129,7 +128,7 @@ final class BenchReport {
                     run.serverCpuMicros().orElse(0),
                     Units.bytes(run.serverResidentBytes().orElse(0)));
         } else {
-            out.println("servers     no total: a node was restarted, or its metrics could not be read\n");
+            out.println("servers     no total: a node restarted, or its metrics could not be read\n");
         }
         Table table = new Table("NODE", "+CPU SECONDS", "+MEMORY BEFORE", "+AFTER");
         figures.used()
@@ -142,7 +141,7 @@ final class BenchReport {
         figures.problems().forEach(out::println);
     }
 
-    /** Hints for the next run. */
+    /** Returns suggestions for the next run. */
     static List<String> hints(List<BenchRun> runs, @Nullable Path result, @Nullable Path report) {
         List<String> hints = new ArrayList<>();
         BenchRun best = runs.stream()
@@ -151,19 +150,20 @@ final class BenchReport {
         if (report != null) {
             hints.add("Open " + report + " in a browser for the plots.");
         } else {
-            hints.add("Plots and tables on one page: --report bench.html"
-                    + (result == null ? "; JSON: --result bench.json" : ""));
+            hints.add("For an HTML report with plots, add --report bench.html"
+                    + (result == null ? "; for JSON, add --result bench.json" : ""));
         }
         if (!best.figures().wereAsked()) {
-            hints.add("CPU per operation and memory of the servers: --servers");
+            hints.add("To measure server CPU time and memory, add --servers");
         }
         switch (best.plan().pace()) {
-            case Pace.Closed _ when runs.size() == 1 -> hints.add("Where it saturates: --concurrency 1,10,50,200");
+            case Pace.Closed _
+            when runs.size() == 1 -> hints.add("To find the saturation point, use --concurrency 1,10,50,200");
             case Pace.Closed _ ->
-                hints.add("What callers feel at 70 % of the best: --rate "
+                hints.add("To measure latency at 70% of peak throughput, use --rate "
                         + Math.round(best.result().perSecond() * 0.7));
-            case Pace.Open _ when best.fellBehind() -> hints.add("What is possible at all: --concurrency 50");
-            case Pace.Open _ -> hints.add("How it compares: --consistency eventual,quorum,all");
+            case Pace.Open _ when best.fellBehind() -> hints.add("To measure maximum throughput, use --concurrency 50");
+            case Pace.Open _ -> hints.add("To compare consistency levels, use --consistency eventual,quorum,all");
         }
         return hints;
     }

@@ -19,7 +19,7 @@ record BenchRun(BenchPlan plan, BenchResult result, ServerFigures figures) {
     static String pace(Pace pace) {
         return switch (pace) {
             case Pace.Closed closed -> closed.inFlight() + " in flight";
-            case Pace.Open open -> Units.count(open.perSecond()) + "/s asked";
+            case Pace.Open open -> Units.count(open.perSecond()) + "/s target";
         };
     }
 
@@ -27,7 +27,7 @@ record BenchRun(BenchPlan plan, BenchResult result, ServerFigures figures) {
         return title(plan);
     }
 
-    /** The x axis of a sweep's plots. */
+    /** Returns the concurrency or the rate, which is the x value in the plots of a sweep. */
     double paceValue() {
         return switch (plan.pace()) {
             case Pace.Closed closed -> closed.inFlight();
@@ -35,7 +35,7 @@ record BenchRun(BenchPlan plan, BenchResult result, ServerFigures figures) {
         };
     }
 
-    /** Of all servers together; empty when one of them was not seen before and after. */
+    /** Returns the CPU time of all servers per operation, or empty if a server's metrics are incomplete. */
     OptionalDouble serverCpuMicros() {
         if (!figures.isComplete()) {
             return OptionalDouble.empty();
@@ -60,7 +60,10 @@ record BenchRun(BenchPlan plan, BenchResult result, ServerFigures figures) {
         return errors;
     }
 
-    /** A rate that the cluster did not keep: latencies then grow for as long as the run lasts, and mean little. */
+    /**
+     * Returns whether the cluster failed to sustain the target rate. Latencies then grow with the length of the run and
+     * are not meaningful.
+     */
     boolean fellBehind() {
         return plan.pace() instanceof Pace.Open open
                 && result.behind().orElse(0) > Math.max(100, open.perSecond() / 10);

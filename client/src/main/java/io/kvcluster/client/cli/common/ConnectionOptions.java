@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** How a command reaches the cluster. */
+/** The options for connecting to a cluster. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ConnectionOptions {
     @Option(
@@ -20,21 +20,22 @@ public final class ConnectionOptions {
             paramLabel = "HOST:PORT",
             defaultValue = "${env:KV_SERVER:-localhost:50051}",
             description =
-                    "Nodes or a service to ask first; several with commas. Default: $KV_SERVER or localhost:50051.")
+                    "Comma-separated addresses of nodes or of a Service, used to discover the cluster. Default: $KV_SERVER, or localhost:50051.")
     private List<Address> servers;
 
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
             defaultValue = "5s",
-            description = "For one operation with its retries. Default: ${DEFAULT-VALUE}.")
+            description = "Timeout for each operation, including retries, from 1ms to 1h. Default: ${DEFAULT-VALUE}.")
     private Duration timeout;
 
     @Option(
             names = "--forward",
             split = ",",
             paramLabel = "NODE=HOST:PORT",
-            description = "Reaches a node there and not at its own address, for example through kubectl port-forward.")
+            description =
+                    "Connect to NODE at HOST:PORT instead of its advertised address, for example through kubectl port-forward. Separate several nodes with commas.")
     private Map<String, Address> forwards = new LinkedHashMap<>();
 
     public KvClientConfig config() {
@@ -53,7 +54,7 @@ public final class ConnectionOptions {
         return RequestOptions.DEFAULT.at(level).within(timeout);
     }
 
-    /** The options that select the same cluster again. */
+    /** Returns the command-line options that select the same cluster, for use in hints. */
     public String arguments() {
         StringBuilder text = new StringBuilder("--server " + serversText());
         forwards.forEach((node, address) ->
@@ -67,7 +68,7 @@ public final class ConnectionOptions {
 
     /** Returns the error message for a cluster that does not respond. */
     public String unreachable(String message, String reason) {
-        return "no answer from " + serversText() + ": " + message + " [" + reason + "]"
-                + "\nIs the cluster running? Name another server with --server or $KV_SERVER.";
+        return "no response from " + serversText() + ": " + message + " [" + reason + "]"
+                + "\nCheck that the cluster is running, or set another address with --server or $KV_SERVER.";
     }
 }

@@ -7,7 +7,7 @@ public final class ExitCode {
     public static final int USAGE = 2;
     /** A write may or may not have been applied. */
     public static final int UNKNOWN = 3;
-    /** Only with --detailed-exit-codes: the key has no value, or a condition does not hold. */
+    /** The key has no value, or a condition is not met. Used only with {@code --detailed-exit-codes}. */
     public static final int NEGATIVE = 4;
 
     private ExitCode() {}

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Where a command's result goes, and in which form. */
+/** The {@code --output} option, and the streams to which a command prints. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class Output {
     public static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
@@ -36,7 +36,7 @@ public final class Output {
             names = {"-o", "--output"},
             paramLabel = "FORM",
             defaultValue = "table",
-            description = "table (default), json or yaml.")
+            description = "Output format: table, json or yaml. Default: ${DEFAULT-VALUE}.")
     private Form form;
 
     public static ObjectNode object() {
@@ -47,7 +47,12 @@ public final class Output {
         return form == Form.TABLE;
     }
 
-    /** The result: the object for programs, or what {@code people} prints. */
+    /**
+     * Prints a command's result in the selected format.
+     *
+     * @param programs the result for JSON and YAML output
+     * @param people prints the result for table output
+     */
     public void result(JsonNode programs, Consumer<PrintWriter> people) {
         PrintWriter out = out();
         addVersionStrings(programs);
@@ -58,7 +63,7 @@ public final class Output {
                 case YAML -> out.print(YAML.writeValueAsString(programs));
             }
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a result has no text form", e);
+            throw new IllegalStateException("failed to serialize the result", e);
         }
         out.flush();
     }
@@ -73,19 +78,19 @@ public final class Output {
         }
     }
 
-    /** Takes a value's bytes as they are; empty where a person reads them. */
+    /** Returns standard output for a raw value, or empty if it is a terminal or the format is JSON or YAML. */
     public Optional<OutputStream> bytes() {
         return isForPeople() && spec.root().userObject() instanceof BinaryOutput main ? main.bytes() : Optional.empty();
     }
 
-    /** Standard output as bytes, whatever the output form. */
+    /** Returns standard output as a byte stream, regardless of the output format. */
     public OutputStream stream() {
         return spec.root().userObject() instanceof BinaryOutput main
                 ? main.bytes().orElse(System.out)
                 : System.out;
     }
 
-    /** A hint for the next step; only for people. */
+    /** Prints a hint to standard error, unless the format is JSON or YAML. */
     public void hint(String text) {
         if (isForPeople()) {
             err().println(text);
@@ -104,7 +109,7 @@ public final class Output {
         return spec.commandLine().getErr();
     }
 
-    /** Colours only where a person looks. */
+    /** Returns the ANSI mode, which enables colours only on a terminal. */
     public picocli.CommandLine.Help.Ansi ansi() {
         return spec.commandLine().getColorScheme().ansi();
     }

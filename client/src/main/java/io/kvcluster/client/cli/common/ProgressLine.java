@@ -6,7 +6,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** A line that tells how far a long command is: rewritten each half second on a terminal, else a new one each 10 s. */
+/**
+ * Prints the progress of a long command. On a terminal, the line is redrawn every 500 ms; otherwise, a new line is
+ * printed every 10 s.
+ */
 public final class ProgressLine implements AutoCloseable {
     private static final long TERMINAL_MILLIS = 500;
     private static final long FILE_MILLIS = 10_000;

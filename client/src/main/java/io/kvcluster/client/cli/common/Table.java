@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Columns for people, left aligned unless their title begins with a plus sign. */
+/** A text table. A column is right-aligned if its title starts with a plus sign, and left-aligned otherwise. */
 public final class Table {
     private final List<String[]> rows = new ArrayList<>();
     private final boolean[] right;

@@ -3,7 +3,7 @@ package io.kvcluster.client.cli.common;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Numbers for people. */
+/** Formats counts, sizes and durations for display. */
 public final class Units {
     private static final String BAR = "█";
 
@@ -17,7 +17,7 @@ public final class Units {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
-    /** Without digits that say nothing: 99.9, 50. */
+    /** Formats a number without a trailing ".0", as in 99.9 and 50. */
     public static String plain(double number) {
         return number == Math.rint(number) ? String.valueOf((long) number) : String.valueOf(number);
     }
@@ -44,18 +44,22 @@ public final class Units {
         return seconds < 172_800 ? seconds / 3600 + "h" + seconds % 3600 / 60 + "m" : seconds / 86_400 + "d";
     }
 
-    /** Microseconds as milliseconds. */
+    /** Formats microseconds as milliseconds. */
     public static String millis(double micros) {
         return String.format(Locale.ROOT, "%.2f ms", micros / 1000);
     }
 
-    /** @param fraction 0..1 */
+    /** @param fraction the filled part, 0 to 1 */
     public static String bar(double fraction, int width) {
         int full = (int) Math.round(Math.clamp(fraction, 0, 1) * width);
         return BAR.repeat(full) + "·".repeat(width - full);
     }
 
-    /** How far something is, at the beginning of a progress line. @param fraction 0..1 */
+    /**
+     * Returns the bar and percentage that start a progress line.
+     *
+     * @param fraction the completed part, 0 to 1
+     */
     public static String progress(double fraction) {
         return bar(fraction, 20) + String.format(Locale.ROOT, " %3.0f%%  ", fraction * 100);
     }
