@@ -9,10 +9,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kube-api</artifactId>
-  <description>A Kubernetes API server inside a Java process: no module of ours beneath it, and nothing of kvcluster in it.</description>
+  <description>An embedded Kubernetes API server. It does not depend on any other kvcluster module.</description>
   <dependencies>
     <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId></dependency>
-    <!-- The Java model of the built-in kinds; the client itself is for tests only. -->
+    <!-- Model classes of the built-in kinds. Only tests use the client itself. -->
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-api</artifactId></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>zjsonpatch</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
@@ -20,7 +20,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency>
       <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><scope>test</scope>
-      <!-- With two HTTP clients the choice would be random. -->
+      <!-- With two HTTP clients on the class path, fabric8 would choose one arbitrarily. -->
       <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><scope>test</scope></dependency>
@@ -30,7 +30,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The API server of tests, the webhook and the conformance table serve the tests of "local" too. -->
+        <!-- The tests of module "local" reuse the test API server, the test webhook and the conformance table. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which fields a value has, and how two values differ, after the rules of structured-merge-diff: maps and keyed lists are
- * looked into, atomic values count as one field.
+ * Computes the field set of a value and the difference between two values, following structured-merge-diff. Maps and
+ * keyed lists are traversed; an atomic value counts as one field.
  */
 final class FieldDiff {
     private FieldDiff() {}
@@ -111,7 +111,7 @@ final class FieldDiff {
         }
     }
 
-    /** The paths of a value that is only on one side of a difference: the value itself and everything in it. */
+    /** Collects the paths of an added or removed value, including all nested paths. */
     private static void collectAll(JsonNode value, Schema schema, FieldSet into) {
         into.addSelf();
         if (value instanceof ObjectNode object && granular(object, schema)) {
@@ -151,7 +151,7 @@ final class FieldDiff {
         return true;
     }
 
-    /** The items of a set or keyed list by their path elements; of two with the same key the last counts. */
+    /** Returns the items of a set or keyed list by path element. If keys are duplicated, the last item wins. */
     static Map<String, JsonNode> elements(ArrayNode list, Schema schema) {
         Map<String, JsonNode> elements = new LinkedHashMap<>();
         for (JsonNode item : list) {

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of field paths, as a tree. A path element is written as in {@code fieldsV1}: {@code f:name} for a field,
- * {@code k:{"name":"x"}} for an item of a keyed list, {@code v:"x"} for a value of a set. Mutable while it is built; used
- * by one thread.
+ * A set of field paths, stored as a trie. Path elements use the {@code fieldsV1} syntax: {@code f:name} for a field,
+ * {@code k:{"name":"x"}} for an item of a keyed list, and {@code v:"x"} for a value of a set. Mutable and not
+ * thread-safe.
  */
 final class FieldSet {
     private static final FieldSet NOTHING = new FieldSet();
@@ -54,12 +54,12 @@ final class FieldSet {
         member = true;
     }
 
-    /** The subtree under an element, created when it is absent. */
+    /** Returns the subtree under an element, creating it if absent. */
     FieldSet at(String element) {
         return children.computeIfAbsent(element, e -> new FieldSet());
     }
 
-    /** The subtree under an element, or an empty one. */
+    /** Returns the subtree under an element, or an empty set if absent. */
     FieldSet below(String element) {
         return children.getOrDefault(element, NOTHING);
     }
@@ -108,7 +108,7 @@ final class FieldSet {
         return result;
     }
 
-    /** This set without one path; the paths below it stay. */
+    /** Returns a copy without the given element, but with its descendants. */
     FieldSet withoutMember(String element) {
         FieldSet result = new FieldSet();
         result.addAll(this);
@@ -119,7 +119,7 @@ final class FieldSet {
         return result.compacted();
     }
 
-    /** This set without an element of its root and everything below it. */
+    /** Returns a copy without the given path and its descendants. */
     FieldSet without(String... path) {
         FieldSet result = new FieldSet();
         result.addAll(this);
@@ -135,7 +135,7 @@ final class FieldSet {
         return result.compacted();
     }
 
-    /** Only an element of the root with everything below it. */
+    /** Returns a copy with only the given top-level element and its descendants. */
     FieldSet only(String element) {
         FieldSet result = new FieldSet();
         FieldSet child = children.get(element);
@@ -151,7 +151,7 @@ final class FieldSet {
         return this;
     }
 
-    /** Every path in the form of conflict messages: {@code .spec.containers[name="x"].image}. */
+    /** Returns all paths in the format of conflict messages, such as {@code .spec.containers[name="x"].image}. */
     List<String> paths() {
         List<String> paths = new ArrayList<>();
         collect("", paths);
@@ -189,7 +189,7 @@ final class FieldSet {
         try {
             return Json.parse(json.getBytes(java.nio.charset.StandardCharsets.UTF_8));
         } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
-            throw new IllegalArgumentException("path element is no JSON: " + json, e);
+            throw new IllegalArgumentException("path element is not valid JSON: " + json, e);
         }
     }
 

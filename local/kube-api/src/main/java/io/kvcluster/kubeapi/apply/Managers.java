@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** The field managers of one object with their fields: {@code metadata.managedFields}. Used by one thread. */
+/** The parsed {@code metadata.managedFields} of one object. Not thread-safe. */
 final class Managers {
-    /** One owner: the same name owns separately by apply and by update, and through each subresource. */
+    /**
+     * Identifies a field manager. The same name is a separate owner for each operation (Apply or Update) and
+     * subresource.
+     */
     record Manager(String name, String operation, String subresource, String apiVersion) {
         static final String APPLY = "Apply";
         static final String UPDATE = "Update";
@@ -45,7 +48,7 @@ final class Managers {
         return found == null ? new FieldSet() : found.fields();
     }
 
-    /** Everything owned by managers other than the given one. */
+    /** Returns the fields owned by all other managers. */
     FieldSet fieldsOfOthers(Manager manager) {
         FieldSet all = new FieldSet();
         owned.forEach((other, its) -> {
@@ -64,7 +67,9 @@ final class Managers {
         });
     }
 
-    /** Sets the fields of a manager; its time moves only when they change, and a manager without fields is forgotten. */
+    /**
+     * Sets a manager's fields. Its timestamp is updated only if the fields change. A manager without fields is removed.
+     */
     void set(Manager manager, FieldSet fields, String now) {
         if (fields.isEmpty()) {
             owned.remove(manager);

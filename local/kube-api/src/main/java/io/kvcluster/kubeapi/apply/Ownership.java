@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Field ownership in one request: merges an applied configuration, and moves ownership at any other write.
- * The rules are those of structured-merge-diff, which the real API server uses.
+ * Updates field ownership for one request, following structured-merge-diff as kube-apiserver does. An apply merges the
+ * configuration; any other write takes ownership of the fields that it changes.
  *
  * @param manager name of the field manager
  * @param subresource empty, {@code status} or {@code scale}
- * @param time when, as in {@code metadata.managedFields}
+ * @param time timestamp to record in {@code metadata.managedFields}
  */
 public record Ownership(ResourceKind kind, String manager, String subresource, String time) {
     private static final List<String> UNOWNED_METADATA = List.of(
@@ -32,12 +32,12 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
             "resourceVersion");
 
     /**
-     * Merges an applied configuration into an object, and removes the fields that this manager applied earlier and not now, unless
-     * another manager owns them.
+     * Merges an applied configuration into an object. Fields that this manager applied earlier and now omits are
+     * removed, unless another manager owns them.
      *
-     * @param live the object, or an empty one
-     * @param force take over fields that others own
-     * @throws ApiError 409 naming each field that another manager owns with another value
+     * @param live the stored object, or an empty object on create
+     * @param force whether to take ownership of conflicting fields
+     * @throws ApiError 409 listing the changed fields that other managers own
      */
     public ObjectNode apply(ObjectNode live, ObjectNode config, boolean force) {
         Schema schema = kind.schema();
@@ -53,7 +53,7 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
         return result;
     }
 
-    /** Gives this manager the fields in which the object differs from the one before; takes them from all others. */
+    /** Transfers ownership of all changed fields to this manager. */
     public void recordUpdate(ObjectNode before, ObjectNode after) {
         Managers managers = Managers.of(before);
         Managers.Manager me = new Managers.Manager(manager, Managers.Manager.UPDATE, subresource, kind.apiVersion());
@@ -91,7 +91,7 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
                 + (other.isApply() ? "" : " using " + other.apiVersion());
     }
 
-    /** Without the fields that have no owner, and without those that this request cannot write. */
+    /** Excludes fields that are never owned and fields that this request cannot write. */
     private FieldSet owned(FieldSet fields) {
         FieldSet set = fields.without("f:apiVersion").without("f:kind").withoutMember("f:metadata");
         for (String name : UNOWNED_METADATA) {
@@ -130,7 +130,9 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
         return config.deepCopy();
     }
 
-    /** Removes the fields of a set from a value, except those in, above or below the fields to keep. */
+    /**
+     * Removes the {@code drop} fields from a value, except fields in {@code keep} and their ancestors and descendants.
+     */
     private static void prune(JsonNode value, FieldSet drop, FieldSet keep, Schema schema) {
         if (value instanceof ObjectNode object) {
             drop.children().forEach((element, below) -> {
@@ -159,7 +161,10 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
         }
     }
 
-    /** A field of a structure goes with everything in it, defaults included, when it has no owner left. */
+    /**
+     * Prunes a child and returns whether to remove it. A struct field with no remaining owner is removed entirely,
+     * including defaults.
+     */
     private static boolean gone(JsonNode child, FieldSet drop, FieldSet keep, Schema schema, boolean named) {
         if ((drop.isMember() || named) && keep.isEmpty()) {
             return true;

@@ -32,8 +32,8 @@ import io.kvcluster.kubeapi.table.Column;
 import java.util.List;
 
 /**
- * The built-in kinds, one entry each: those that an operator, the controllers of a cluster and kubectl's daily commands touch.
- * An entry says everything about its kind, so a new one needs no other change.
+ * The built-in kinds that the operator, the controllers and common kubectl commands use. Each entry fully describes its
+ * kind, so adding a kind requires no other change.
  */
 public final class BuiltInKinds {
     private static final KindTable TABLE = new KindTable();
@@ -267,7 +267,7 @@ public final class BuiltInKinds {
 
     private BuiltInKinds() {}
 
-    /** All of them, in the order in which discovery names them. */
+    /** Returns all built-in kinds in discovery order. */
     public static List<ResourceKind> all() {
         return TABLE.kinds();
     }

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A volume claim states its size and access; later only the size changes, and only upwards. */
+/** A PVC requires a size and access modes. Once it is bound, only its size can change, and only upwards. */
 final class ClaimStrategy implements KindStrategy {
     @Override
     public void prepare(ObjectNode object, @Nullable ObjectNode old, Transaction tx) {
@@ -36,7 +36,7 @@ final class ClaimStrategy implements KindStrategy {
         return !size.isEmpty() && amount(size).compareTo(amount(size(old))) > 0;
     }
 
-    /** As the API server's admission decides: by the class that made the volume. */
+    /** As in Kubernetes admission, the PVC's storage class must allow volume expansion. */
     private static boolean mayGrow(ObjectNode claim, Transaction tx) {
         return tx.get(new ObjectKey(
                         BuiltInKinds.STORAGE_CLASS.resource(), "", Json.text(claim, "spec", "storageClassName")))

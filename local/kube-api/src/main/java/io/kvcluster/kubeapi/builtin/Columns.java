@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
-/** The columns of kinds that have more than a few, and cells that need some work. They are those of the real API server. */
+/** Table columns of built-in kinds, matching those of kube-apiserver. */
 final class Columns {
     private Columns() {}
 

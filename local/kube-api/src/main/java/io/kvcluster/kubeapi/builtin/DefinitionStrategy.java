@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** A CustomResourceDefinition is established as soon as it is stored; its rules must compile. */
+/** Marks a CRD as established as soon as it is stored, and checks that its CEL rules compile. */
 final class DefinitionStrategy implements KindStrategy {
     @Override
     public void prepare(ObjectNode object, @Nullable ObjectNode old, Transaction tx) {

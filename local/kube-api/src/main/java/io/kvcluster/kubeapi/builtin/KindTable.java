@@ -14,28 +14,32 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the built-in kinds, each from what its entry says; everything that an entry leaves out has the usual value. */
+/** Registry and builder for the built-in kinds. Properties that an entry omits have default values. */
 final class KindTable {
     private final List<ResourceKind> kinds = new ArrayList<>();
     private final ModelTraits traits = new ModelTraits();
     private final ModelSchemas schemas = new ModelSchemas(traits);
 
-    /** The kinds so far, in the order of their entries. */
+    /** Returns the registered kinds in registration order. */
     List<ResourceKind> kinds() {
         return List.copyOf(kinds);
     }
 
-    /** @param model the class whose fields are the kind's schema, and whose name is its name */
+    /**
+     * Starts an entry for a namespaced kind.
+     *
+     * @param model model class; its fields define the schema and its simple name is the kind
+     */
     Entry namespaced(String group, String version, Class<?> model, String plural) {
         return new Entry(group, version, model, plural, true);
     }
 
-    /** A kind whose objects are in no namespace. */
+    /** Starts an entry for a cluster-scoped kind. */
     Entry cluster(String group, String version, Class<?> model, String plural) {
         return new Entry(group, version, model, plural, false);
     }
 
-    /** One kind while it is described. */
+    /** Builder for one kind. */
     final class Entry {
         private final String group;
         private final String version;
@@ -65,13 +69,13 @@ final class KindTable {
             return this;
         }
 
-        /** A name for several kinds at once, such as the {@code all} of {@code kubectl get all}. */
+        /** Sets the category, such as {@code all} in {@code kubectl get all}. */
         Entry category(String name) {
             categories = List.of(name);
             return this;
         }
 
-        /** It has a status, which is written through a subresource. */
+        /** Enables the status subresource. */
         Entry status() {
             hasStatus = true;
             return this;
@@ -82,7 +86,7 @@ final class KindTable {
             return this;
         }
 
-        /** {@code metadata.generation} counts changes of the spec. */
+        /** Makes spec changes increment {@code metadata.generation}. */
         Entry generation() {
             countsGenerations = true;
             return this;
@@ -93,7 +97,7 @@ final class KindTable {
             return this;
         }
 
-        /** Fields that a field selector may name besides name and namespace. */
+        /** Sets the fields allowed in field selectors, in addition to name and namespace. */
         Entry selectable(String... fields) {
             selectableFields = Set.of(fields);
             return this;
@@ -131,7 +135,7 @@ final class KindTable {
             return this;
         }
 
-        /** Ends the entry. */
+        /** Builds and registers the kind. */
         ResourceKind add() {
             String kind = model.getSimpleName();
             ResourceKind made = new ResourceKind(
@@ -153,7 +157,7 @@ final class KindTable {
         }
     }
 
-    /** Makes the schema when it is first asked for: a model is large and most runs touch few kinds. */
+    /** Builds the schema on first use, because models are large and most runs use few kinds. */
     private static final class Once implements Supplier<Schema> {
         private final Supplier<Schema> source;
         private volatile @Nullable Schema made;

@@ -6,7 +6,7 @@ import io.kvcluster.kubeapi.kind.KindStrategy;
 import io.kvcluster.kubeapi.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** A namespace is active from the start, and keeps the finalizer that lets its contents go first. */
+/** A new namespace is Active and has a finalizer that blocks its removal until its contents are deleted. */
 final class NamespaceStrategy implements KindStrategy {
     @Override
     public void prepare(ObjectNode object, @Nullable ObjectNode old, Transaction tx) {

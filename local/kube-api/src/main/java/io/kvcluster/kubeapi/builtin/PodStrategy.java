@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** A pod starts as Pending; its spec stays as it is but for the image. */
+/** A new pod is Pending. Its spec is immutable except for images, node name, tolerations and the active deadline. */
 final class PodStrategy implements KindStrategy {
     @Override
     public void prepare(ObjectNode object, @Nullable ObjectNode old, Transaction tx) {
@@ -58,7 +58,7 @@ final class PodStrategy implements KindStrategy {
         return errors;
     }
 
-    /** A pod that has ended, or that no node runs, has nothing to wait for. */
+    /** A terminated or unscheduled pod has no grace period. */
     @Override
     public long gracePeriodSeconds(ObjectNode pod, OptionalLong requested) {
         String phase = Json.text(pod, "status", "phase");

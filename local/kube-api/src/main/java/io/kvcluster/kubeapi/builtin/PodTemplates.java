@@ -9,11 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Defaults and checks of pod specs, for pods and for pod templates. */
+/** Defaulting and validation of pod specs, for pods and pod templates. */
 final class PodTemplates {
     private PodTemplates() {}
 
-    /** Defaults that depend on other fields. */
+    /** Sets defaults that depend on other fields. */
     static void complete(ObjectNode podSpec) {
         for (JsonNode container : podSpec.path("containers")) {
             completeContainer((ObjectNode) container);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A quota bounds numbers of objects. Sums of CPU, memory and storage are not known here, so quotas for them are refused. */
+/** Accepts only object count quotas. CPU, memory and storage usage is not tracked, so quotas on them are rejected. */
 final class QuotaStrategy implements KindStrategy {
     private static final Set<String> COUNTED_BY_PLURAL =
             Set.of("pods", "services", "secrets", "configmaps", "persistentvolumeclaims", "resourcequotas");
@@ -20,7 +20,7 @@ final class QuotaStrategy implements KindStrategy {
         Json.at(object, "spec", "hard").properties().forEach(each -> {
             String field = "spec.hard[" + each.getKey() + "]";
             if (!each.getKey().startsWith("count/") && !COUNTED_BY_PLURAL.contains(each.getKey())) {
-                errors.add(FieldError.forbidden(field, "this API server has quotas for numbers of objects only"));
+                errors.add(FieldError.forbidden(field, "the embedded API server supports only object count quotas"));
             } else if (!each.getValue().asText().matches("\\d{1,15}")) {
                 errors.add(FieldError.invalid(field, each.getValue().toString(), "must be an integer"));
             }

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** {@code stringData} can only be written; its texts are stored in {@code data}. */
+/** {@code stringData} is write-only: its values are Base64-encoded and stored in {@code data}. */
 final class SecretStrategy implements KindStrategy {
     @Override
     public void prepare(ObjectNode object, @Nullable ObjectNode old, Transaction tx) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a Service its cluster address and its ports their targets. Nothing listens on a cluster address here. */
+/** Assigns a Service's cluster IP and default target ports. Cluster IPs are not routable in local mode. */
 final class ServiceStrategy implements KindStrategy {
     private static final int MAX_ADDRESSES = 250 * 250;
 
@@ -53,7 +53,7 @@ final class ServiceStrategy implements KindStrategy {
                 return address;
             }
         }
-        throw new IllegalStateException("no free cluster address");
+        throw new IllegalStateException("no free cluster IP for the Service");
     }
 
     @Override

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The checks of a StatefulSet that its users run into: selector and template agree, and most of the spec is final. */
+/**
+ * Validates the common StatefulSet constraints: the selector must match the template, and most of the spec is
+ * immutable.
+ */
 final class StatefulSetStrategy implements KindStrategy {
     private static final List<String> MUTABLE = List.of(
             "replicas",
@@ -71,7 +74,7 @@ final class StatefulSetStrategy implements KindStrategy {
         return errors;
     }
 
-    /** The pod spec with a volume for each claim template, as the pods will have. */
+    /** Returns the pod spec with a volume for each PVC template, as in the created pods. */
     private static JsonNode withClaims(JsonNode spec) {
         if (!(Json.at(spec, "template", "spec") instanceof ObjectNode found)) {
             return Json.object();

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Sets the defaults of admission webhooks, and refuses settings that this server does not know. */
+/** Sets the defaults of admission webhooks and rejects unsupported settings. */
 final class WebhookStrategy implements KindStrategy {
     private static final Map<String, String> DEFAULTS =
             Map.of("failurePolicy", "Fail", "matchPolicy", "Equivalent", "reinvocationPolicy", "Never");
@@ -60,10 +60,11 @@ final class WebhookStrategy implements KindStrategy {
             }
             if (!Json.text(webhook, "clientConfig", "url").startsWith("https://")) {
                 errors.add(FieldError.required(
-                        path + "clientConfig.url", "this API server asks webhooks by an https URL only"));
+                        path + "clientConfig.url",
+                        "the embedded API server can call webhooks only through an https URL"));
             }
             if (!webhook.path("matchConditions").isEmpty()) {
-                errors.add(FieldError.forbidden(path + "matchConditions", "this API server does not know them"));
+                errors.add(FieldError.forbidden(path + "matchConditions", "not supported by the embedded API server"));
             }
         }
         return errors;

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * Compiled expressions over {@code self} and {@code oldSelf}, kept by their text. Types are dynamic: an expression that
- * the real API server refuses for its types alone is accepted here and fails when it is evaluated. Thread-safe.
+ * Compiles expressions over {@code self} and {@code oldSelf} and caches them by source text. Typing is dynamic, so an
+ * expression that kube-apiserver rejects with a type error is accepted here and fails during evaluation. Thread-safe.
  */
 final class CelPrograms {
     private static final CelOptions OPTIONS = CelOptions.current()
@@ -58,7 +58,7 @@ final class CelPrograms {
         return OLD_SELF.matcher(TEXT.matcher(expression).replaceAll("''")).find();
     }
 
-    /** @throws CelValidationException when the text is no expression with a boolean result */
+    /** @throws CelValidationException if the text is not a valid boolean expression */
     static void checkCondition(String expression) throws CelValidationException {
         CONDITIONS.compile(expression).getAst();
     }
@@ -86,7 +86,7 @@ final class CelPrograms {
         }
     }
 
-    /** The expression could not be compiled or evaluated; the message says why. */
+    /** An expression failed to compile or evaluate. */
     static final class CelFailure extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates every rule of a schema on a value and, for transition rules, on the value it replaces. */
+/** Evaluates the CEL rules of a schema against a value and, for transition rules, its previous value. */
 public final class CelRules {
     private final List<FieldError> errors = new ArrayList<>();
 
@@ -28,9 +28,9 @@ public final class CelRules {
     }
 
     /**
-     * The rules that the value breaks.
+     * Returns an error for each violated rule.
      *
-     * @param old the value before, or null when it is new; rules with {@code oldSelf} then do not apply
+     * @param old the previous value, or null on create, which skips rules that use {@code oldSelf}
      */
     public static List<FieldError> check(JsonNode value, @Nullable JsonNode old, Schema schema) {
         CelRules rules = new CelRules();
@@ -38,7 +38,7 @@ public final class CelRules {
         return rules.errors;
     }
 
-    /** The rules of a schema that are no valid expressions, named by their place in the schema. */
+    /** Returns an error, with its schema path, for each rule that does not compile. */
     public static List<FieldError> compile(Schema schema, String path) {
         List<FieldError> errors = new ArrayList<>();
         compile(schema, path, errors);
@@ -89,7 +89,7 @@ public final class CelRules {
         }
     }
 
-    /** The old item that an item of a keyed list replaces; items of other lists cannot be matched. */
+    /** Returns the old list item with the same key. Only items of map lists can be correlated. */
     private static @Nullable JsonNode counterpart(JsonNode item, @Nullable JsonNode old, Schema schema) {
         if (old == null || schema.listType() != Schema.ListType.MAP) {
             return null;

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** JSON values as CEL sees them: whole numbers are ints, names of declared fields are escaped as Kubernetes does. */
+/**
+ * Converts JSON values to CEL values. Whole numbers become ints, and declared field names are escaped as in Kubernetes.
+ */
 final class CelValues {
     private static final Set<String> RESERVED = Set.of(
             "true",

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The functions that Kubernetes adds to CEL: quantities, lists and regular expressions. Names and behaviour are those of
- * the Kubernetes documentation ("Kubernetes CEL libraries"); URL, IP, CIDR and semver functions are not there.
+ * The Kubernetes CEL libraries for quantities, lists and regular expressions, as described in the Kubernetes
+ * documentation. The URL, IP, CIDR and semver libraries are not implemented.
  */
 final class KubernetesFunctions {
     private static final CelType QUANTITY = OpaqueType.create("kubernetes.Quantity");

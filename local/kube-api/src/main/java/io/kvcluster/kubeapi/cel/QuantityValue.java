@@ -17,7 +17,7 @@ record QuantityValue(BigDecimal amount) implements Comparable<QuantityValue> {
         return FORM.matcher(text).matches();
     }
 
-    /** @throws IllegalArgumentException when the text is no quantity */
+    /** @throws IllegalArgumentException if the text is not a valid quantity */
     static QuantityValue parse(String text) {
         if (!isQuantity(text)) {
             throw new IllegalArgumentException("quantities must match the regular expression '" + FORM + "': " + text);

@@ -6,11 +6,11 @@ import io.kvcluster.kubeapi.json.Json;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A refusal: an HTTP status, a reason and a sentence, written to the client as a Kubernetes Status. */
+/** A failed request: an HTTP status code, a reason and a message, sent to the client as a Kubernetes Status. */
 public final class ApiError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** The subject of a request, for the details of the Status and for its message. */
+    /** Identifies the object of a request in the message and details of a Status. */
     public record About(String group, String resource, String kind, String name) {
         String groupResource() {
             return group.isEmpty() ? resource : resource + "." + group;
@@ -87,7 +87,10 @@ public final class ApiError extends RuntimeException {
                 about, "the object has been modified; please apply your changes to the latest version and try again");
     }
 
-    /** One line per field that another manager owns: {@code conflict with "x" using apps/v1} and the field. */
+    /**
+     * A server-side apply conflict. Lists each conflicting field after its manager, as in {@code conflict with "x"
+     * using apps/v1}.
+     */
     public static ApiError applyConflict(List<FieldConflict> conflicts) {
         ObjectNode details = Json.object();
         var causes = details.putArray("causes");
@@ -133,7 +136,7 @@ public final class ApiError extends RuntimeException {
                 422, "Invalid", about.groupKind() + " \"" + about.name() + "\" is invalid: " + list, details);
     }
 
-    /** A patch that does not fit the object. */
+    /** A patch cannot be applied to the object. */
     public static ApiError unprocessable(About about, String why) {
         return new ApiError(
                 422,
@@ -154,7 +157,7 @@ public final class ApiError extends RuntimeException {
                 named(about, about.resource()));
     }
 
-    /** Something new in a namespace that is being deleted. */
+    /** A create request in a terminating namespace. */
     public static ApiError terminating(About about, String namespace) {
         ApiError error = forbidden(
                 about, "unable to create new content in namespace " + namespace + " because it is being terminated");
@@ -167,7 +170,7 @@ public final class ApiError extends RuntimeException {
         return error;
     }
 
-    /** An apply of fields that the schema does not have; the real API server answers with 500, too. */
+    /** A server-side apply contains fields that are not in the schema. kube-apiserver also responds with 500. */
     public static ApiError undeclared(String object, List<String> fields) {
         String each = fields.stream()
                 .map(field -> "." + field + ": field not declared in schema")
@@ -184,7 +187,11 @@ public final class ApiError extends RuntimeException {
         return new ApiError(403, "Forbidden", why, Json.object());
     }
 
-    /** An eviction that the pod's disruption budget does not allow. @param seconds when to ask again; 0 for no hint */
+    /**
+     * An eviction would violate the pod's disruption budget.
+     *
+     * @param seconds retry delay; 0 omits the hint
+     */
     public static ApiError overBudget(String why, int seconds) {
         ObjectNode details = Json.object();
         details.putArray("causes").addObject().put("reason", "DisruptionBudget").put("message", why);
@@ -241,7 +248,11 @@ public final class ApiError extends RuntimeException {
         return new ApiError(500, "InternalError", "Internal error occurred: " + message, details);
     }
 
-    /** A write that an admission webhook denies. @param status its explanation, which may be missing or incomplete */
+    /**
+     * An admission webhook denied the write.
+     *
+     * @param status the Status from the webhook, which may be missing or incomplete
+     */
     public static ApiError denied(String webhook, JsonNode status) {
         String why =
                 Json.text(status, "message").isEmpty() ? Json.text(status, "reason") : Json.text(status, "message");

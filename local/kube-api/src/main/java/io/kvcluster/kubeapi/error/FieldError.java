@@ -1,8 +1,8 @@
 package io.kvcluster.kubeapi.error;
 
-/** One thing wrong with one field, in the words of the Kubernetes API server: {@code spec.size: Required value}. */
+/** A validation error of one field, worded as by kube-apiserver: {@code spec.size: Required value}. */
 public record FieldError(Kind kind, String field, String message) {
-    /** The kinds of the API server; the cause is the machine-readable word in the Status. */
+    /** The error types of kube-apiserver. {@code cause} is the machine-readable reason in the Status. */
     public enum Kind {
         REQUIRED("FieldValueRequired", true),
         INVALID("FieldValueInvalid", false),
@@ -25,7 +25,7 @@ public record FieldError(Kind kind, String field, String message) {
             return cause;
         }
 
-        /** Whether CEL rules are left out while an error of this kind stands: they could not trust types and sizes. */
+        /** Returns whether this error type skips CEL validation, which relies on valid types and sizes. */
         public boolean blocksRules() {
             return blocksRules;
         }

@@ -1,4 +1,7 @@
-/** The refusals of the API server: one exception that carries a Kubernetes Status, and the field errors inside it. */
+/**
+ * API errors. {@link io.kvcluster.kubeapi.error.ApiError} carries a Kubernetes Status, and {@link
+ * io.kvcluster.kubeapi.error.FieldError} describes one invalid field. The messages match those of kube-apiserver.
+ */
 @NullMarked
 package io.kvcluster.kubeapi.error;
 

@@ -8,7 +8,7 @@ import io.kvcluster.kubeapi.kind.Catalog;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import java.util.List;
 
-/** Which groups, versions and kinds there are, in the forms of {@code /version}, {@code /api} and {@code /apis}. */
+/** Builds the discovery documents for {@code /version}, {@code /api} and {@code /apis}. */
 final class ApiDiscovery {
     private static final List<String> VERBS =
             List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch");

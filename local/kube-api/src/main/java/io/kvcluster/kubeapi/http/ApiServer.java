@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The API server's HTTP side: plain HTTP on the loopback address. Every program of this machine may use it; pages in a browser
- * may not, since requests with a foreign {@code Origin} or {@code Host} are refused. Each
+ * Serves the Kubernetes API over plain HTTP on the loopback address, without authentication. Any local program can use
+ * it. Requests with a foreign {@code Origin} or {@code Host} header are rejected to block access from web pages. Each
  * request runs on a virtual thread.
  */
 public final class ApiServer implements AutoCloseable {
@@ -28,7 +28,7 @@ public final class ApiServer implements AutoCloseable {
     private static final int BACKLOG = 128;
 
     static {
-        // Read by the JDK's server when it is first used. Without the first, small chunks wait for the peer's ACK.
+        // The JDK server reads these properties on first use. Without nodelay, small chunks wait for the peer's ACK.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         System.setProperty("sun.net.httpserver.idleInterval", "300");
         System.setProperty("sun.net.httpserver.maxIdleConnections", "1000");
@@ -55,14 +55,14 @@ public final class ApiServer implements AutoCloseable {
     /**
      * Starts a server on the loopback address.
      *
-     * @param port 0 takes a free one
-     * @throws IOException when the port is taken
+     * @param port 0 selects a free port
+     * @throws IOException if the port is in use
      */
     public static ApiServer start(Resources resources, PodLogs logs, Clock clock, int port) throws IOException {
         return start(resources, logs, clock, port, Audit.NONE);
     }
 
-    /** The same with an audit of each request. */
+    /** Starts a server that reports each request to {@code audit}. */
     public static ApiServer start(Resources resources, PodLogs logs, Clock clock, int port, Audit audit)
             throws IOException {
         return new ApiServer(resources, logs, clock, port, audit);
@@ -82,7 +82,7 @@ public final class ApiServer implements AutoCloseable {
         try {
             checkCaller(call);
             if (call.header("Upgrade").equalsIgnoreCase("websocket")) {
-                // An empty 200 makes clients that would rather watch by WebSocket fall back to plain HTTP.
+                // An empty 200 response makes clients that prefer WebSocket watches fall back to plain HTTP.
                 call.answer(200, "application/json", new byte[0]);
                 return;
             }
@@ -90,9 +90,9 @@ public final class ApiServer implements AutoCloseable {
         } catch (ApiError e) {
             refuse(call, e);
         } catch (IOException e) {
-            LOG.debug("client of {} {} went away: {}", call.method(), call.path(), e.getMessage());
+            LOG.debug("client disconnected during {} {}: {}", call.method(), call.path(), e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("bug while answering {} {}", call.method(), call.path(), e);
+            LOG.error("unexpected error while handling {} {}", call.method(), call.path(), e);
             refuse(call, ApiError.internal(String.valueOf(e)));
         } finally {
             call.close();
@@ -102,11 +102,11 @@ public final class ApiServer implements AutoCloseable {
     private static void checkCaller(Call call) {
         String host = call.header("Host").replaceFirst(":\\d+$", "");
         if (!HOSTS.contains(host)) {
-            throw ApiError.refused("this API server answers only to localhost and 127.0.0.1, not to \"" + host + "\"");
+            throw ApiError.refused("the Host header must be localhost or 127.0.0.1, got \"" + host + "\"");
         }
         String origin = call.header("Origin");
         if (!origin.isEmpty() && !origin.equals("http://" + call.header("Host"))) {
-            throw ApiError.refused("this API server does not answer to pages in a browser");
+            throw ApiError.refused("cross-origin requests from a browser are not allowed");
         }
     }
 
@@ -114,7 +114,7 @@ public final class ApiServer implements AutoCloseable {
         try {
             call.answer(error.code(), error.toStatus());
         } catch (IOException e) {
-            LOG.debug("client went away before it could be refused: {}", e.getMessage());
+            LOG.debug("client disconnected before the error response was sent: {}", e.getMessage());
         }
     }
 
@@ -179,7 +179,7 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** Stops at once: open watches end, connections close. */
+    /** Stops immediately, ending open watches and closing connections. */
     @Override
     public void close() {
         stopping = true;

@@ -1,10 +1,10 @@
 package io.kvcluster.kubeapi.http;
 
-/** Called with each request before its answer, on the request's thread; must not block. */
+/** Called on the request thread before each request is handled. Must not block. */
 @FunctionalInterface
 public interface Audit {
     Audit NONE = (_, _, _) -> {};
 
-    /** @param watch whether the request is a watch, whose answer has no end */
+    /** @param watch whether the request is a long-running watch */
     void received(String method, String path, boolean watch);
 }

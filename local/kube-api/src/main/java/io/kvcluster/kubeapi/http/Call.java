@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** One request with its answer: path segments, parameters, body, and the ways to answer. Used by one thread. */
+/** One HTTP request and its response. Not thread-safe. */
 final class Call {
     private static final int MAX_BODY_BYTES = 3 << 20;
     private static final Pattern BODY_TYPES = Pattern.compile("^$|^application/([\\w-]+\\+)?(json|yaml)|^\\*/\\*");
@@ -77,7 +77,7 @@ final class Call {
         return header("Accept").contains("as=Table");
     }
 
-    /** The options of a write, from its parameters. */
+    /** Parses the write options from the query parameters. */
     WriteOptions writeOptions() {
         WriteOptions.UnknownFields unknown = switch (parameter("fieldValidation")) {
             case "Strict" -> WriteOptions.UnknownFields.STRICT;
@@ -109,7 +109,7 @@ final class Call {
         return header("User-Agent").split("/", 2)[0];
     }
 
-    /** The body as a JSON object, from JSON or YAML. */
+    /** Parses the JSON or YAML body as an object. */
     ObjectNode object() throws IOException {
         if (json() instanceof ObjectNode object) {
             return object;
@@ -117,7 +117,7 @@ final class Call {
         throw ApiError.badRequest("the request body is not a JSON object");
     }
 
-    /** The body as JSON; a missing node when there is none. */
+    /** Parses the JSON or YAML body. Returns a missing node if the body is empty. */
     JsonNode json() throws IOException {
         byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
         if (body.length > MAX_BODY_BYTES) {
@@ -125,8 +125,8 @@ final class Call {
         }
         if (contentType().startsWith(PROTOBUF)) {
             throw ApiError.unsupportedMediaType(
-                    "this API server takes no protobuf, which typed commands such as \"kubectl create configmap\" send;"
-                            + " write a YAML file and use \"kubectl apply -f\"");
+                    "the embedded API server does not support protobuf, which commands such as"
+                            + " \"kubectl create configmap\" send; write a YAML file and use \"kubectl apply -f\"");
         }
         if (body.length > 0 && !BODY_TYPES.matcher(contentType()).find()) {
             throw ApiError.unsupportedMediaType("the body of the request was in an unknown format - accepted media"
@@ -158,7 +158,7 @@ final class Call {
                 .add("Warning", "299 - \"" + warning.replace("\\", "\\\\").replace("\"", "\\\"") + "\"");
     }
 
-    /** Begins an answer of unknown length. */
+    /** Starts a chunked response. */
     OutputStream stream(String contentType) throws IOException {
         exchange.getResponseHeaders().set("Content-Type", contentType);
         exchange.sendResponseHeaders(200, 0);

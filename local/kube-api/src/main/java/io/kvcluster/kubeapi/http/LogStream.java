@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 
-/** {@code kubectl logs}: the end of a pod's log, and with {@code follow} its new lines. */
+/** Streams a pod's log for {@code kubectl logs}, including new lines if {@code follow} is set. */
 final class LogStream {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
     private static final int MAX_LINE_BYTES = 1 << 20;
@@ -43,7 +43,7 @@ final class LogStream {
         }
     }
 
-    /** Writes until the end of the log, or while following until {@code over} or the reader is gone. */
+    /** Writes the log. With {@code follow}, continues until the condition becomes true or the client disconnects. */
     void run(BooleanSupplier over) throws IOException {
         long tail = number("tailLines", Long.MAX_VALUE);
         boolean follow = call.flag("follow");
@@ -103,7 +103,9 @@ final class LogStream {
         return log.getFilePointer();
     }
 
-    /** The next whole line without its end; null and back at its begin when it is not finished. */
+    /**
+     * Returns the next line without its terminator. If the line is incomplete, rewinds to its start and returns null.
+     */
     private static byte @org.jspecify.annotations.Nullable [] readLine(RandomAccessFile log) throws IOException {
         long start = log.getFilePointer();
         byte[] buffer = new byte[8192];

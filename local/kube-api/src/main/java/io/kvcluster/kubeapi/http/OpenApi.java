@@ -6,9 +6,10 @@ import io.kvcluster.kubeapi.kind.Catalog;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 
 /**
- * As much of {@code /openapi/v3} as kubectl looks at: that PATCH takes {@code fieldValidation} (the server validates, so
- * kubectl does not), and the schema of each kind for {@code kubectl explain}. Strategic merge is left out of the content
- * types of PATCH on purpose: kubectl then uses its built-in knowledge of these kinds, which is complete.
+ * Serves the part of {@code /openapi/v3} that kubectl needs: each kind's schema for {@code kubectl explain}, and the
+ * {@code fieldValidation} parameter of PATCH, which makes kubectl leave validation to the server. Strategic merge patch
+ * is deliberately omitted from the PATCH content types, so that kubectl uses its own complete metadata for built-in
+ * kinds.
  */
 final class OpenApi {
     private OpenApi() {}

@@ -3,7 +3,7 @@ package io.kvcluster.kubeapi.http;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/** The answer to a SelfSubjectRulesReview: every caller may do everything. */
+/** Builds the response to a SelfSubjectRulesReview, which grants every caller all permissions. */
 final class OwnRights {
     static final List<String> PATH = List.of("apis", "authorization.k8s.io", "v1", "selfsubjectrulesreviews");
 

@@ -4,17 +4,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Finds the log of a pod's container. Each line of it is a timestamp (RFC 3339, UTC), a space, and a line of the process's
- * output; the file may be moved away and begun anew when it has grown.
+ * Locates the log file of a pod's container. Each line consists of a timestamp (RFC 3339, UTC), a space and a line of
+ * process output. The file may be rotated or truncated while it is being read.
  */
 @FunctionalInterface
 public interface PodLogs {
-    /** No logs: for a server without a kubelet. */
+    /** For a server without a kubelet. */
     PodLogs NONE = (namespace, pod, previous) -> Optional.empty();
 
     /**
-     * @param previous of the process before the last restart
-     * @return empty when nothing was ever started
+     * @param previous whether to return the log from before the last restart
+     * @return empty if there is no such log
      */
     Optional<Path> file(String namespace, String pod, boolean previous);
 }

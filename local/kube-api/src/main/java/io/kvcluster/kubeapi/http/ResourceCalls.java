@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Requests for objects: finds the kind, namespace, name and subresource of a path, and carries the request out. */
+/**
+ * Handles resource requests: resolves the path to a kind, namespace, name and subresource, then performs the operation.
+ */
 final class ResourceCalls {
     private final Resources resources;
     private final PodLogs logs;
@@ -39,7 +41,7 @@ final class ResourceCalls {
     /** The target of a path. Name and subresource are empty for collections. */
     private record Target(ResourceKind kind, String namespace, String name, String subresource) {}
 
-    /** Answers a request whose path below {@code /api/v1} or {@code /apis/group/version} is {@code rest}. */
+    /** Handles a request. {@code rest} is the path below {@code /api/v1} or {@code /apis/group/version}. */
     void answer(Call call, String group, String version, List<String> rest) throws IOException {
         Target target = target(group, version, rest);
         if (target.subresource().equals("log")) {
@@ -69,8 +71,9 @@ final class ResourceCalls {
                 || List.of("log", "eviction").contains(subresource) && kind.equals(BuiltInKinds.POD);
         boolean misplaced = kind.namespaced() != inNamespace && !(kind.namespaced() && name.isEmpty());
         if (List.of("exec", "attach", "portforward").contains(subresource)) {
-            throw ApiError.notImplemented("pods are processes of this machine here: \"kubectl " + subresource
-                    + "\" does not exist; reach a pod at its address (kubectl get pods -o wide)");
+            throw ApiError.notImplemented("\"kubectl " + subresource
+                    + "\" is not supported because pods run as local processes; connect to the pod's IP address"
+                    + " directly (kubectl get pods -o wide)");
         }
         if (path.size() > 3 || !known || misplaced) {
             throw ApiError.noSuchPath();

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Writes a watch: one JSON line for each change that concerns the reader, until its time is over or it goes away. */
+/** Streams a watch as one JSON line per matching change, until it times out or the client disconnects. */
 final class WatchStream {
     private static final Duration LONGEST = Duration.ofMinutes(60);
     private static final long BOOKMARK_SECONDS = 20;
@@ -68,12 +68,15 @@ final class WatchStream {
         }
     }
 
-    /** The HTTP server sends the header only with the first byte, and clients wait for the header. */
+    /**
+     * The HTTP server sends the headers only with the first body byte, and clients block until they receive the
+     * headers.
+     */
     private void begin(Watch watch, OutputStream out) throws IOException {
         if (bookmarks) {
             write(out, "BOOKMARK", bookmark(watch.revision()));
         } else {
-            out.write(' '); // JSON allows it before the first event
+            out.write(' '); // JSON allows whitespace before the first event.
         }
         out.flush();
     }
@@ -123,7 +126,7 @@ final class WatchStream {
         }
     }
 
-    /** An object that begins to match is added for this reader, one that ceases to match is deleted. */
+    /** An object that starts to match the selector is reported as ADDED, and one that stops matching as DELETED. */
     private void write(WatchEvent change, OutputStream out) throws IOException {
         boolean is = change.type() != WatchEvent.Type.DELETED && wanted.test(change.object());
         ObjectNode previous = change.previous();

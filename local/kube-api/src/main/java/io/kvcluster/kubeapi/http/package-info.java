@@ -1,4 +1,7 @@
-/** The HTTP face: paths, discovery, OpenAPI, watches, logs. The only room that knows the HTTP server. */
+/**
+ * The HTTP layer: routing, discovery, OpenAPI, watches and pod logs. {@link io.kvcluster.kubeapi.http.ApiServer}
+ * handles each request on a virtual thread. No other package depends on the HTTP server.
+ */
 @NullMarked
 package io.kvcluster.kubeapi.http;
 

@@ -16,7 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reading, writing and walking JSON trees. Stateless and thread-safe. */
+/** Parses, serializes and navigates JSON trees. Stateless and thread-safe. */
 public final class Json {
     private static final int MAX_DEPTH = 200;
     public static final JsonMapper MAPPER = JsonMapper.builder(com.fasterxml.jackson.core.JsonFactory.builder()
@@ -42,7 +42,7 @@ public final class Json {
         return JsonNodeFactory.instance.arrayNode();
     }
 
-    /** @throws JsonProcessingException when the text is no JSON value, or is followed by something else */
+    /** @throws JsonProcessingException if the input is not valid JSON or has trailing content */
     public static JsonNode parse(byte[] text) throws JsonProcessingException {
         try {
             return MAPPER.readTree(text);
@@ -53,7 +53,7 @@ public final class Json {
         }
     }
 
-    /** Reads one YAML document; JSON is YAML too. */
+    /** Parses one YAML document. JSON input is also accepted. */
     public static JsonNode parseYaml(byte[] text) throws JsonProcessingException {
         try {
             return YAML.readTree(text);
@@ -64,7 +64,7 @@ public final class Json {
         }
     }
 
-    /** Reads every document of a YAML file that is not empty. */
+    /** Parses a multi-document YAML file and returns the documents that are objects. */
     public static List<ObjectNode> parseYamlDocuments(String text) throws JsonProcessingException {
         List<ObjectNode> documents = new ArrayList<>();
         try (var values = YAML.readerFor(JsonNode.class).<JsonNode>readValues(text)) {
@@ -85,7 +85,7 @@ public final class Json {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a JSON tree can always be written", e);
+            throw new IllegalStateException("failed to serialize a JSON tree", e);
         }
     }
 
@@ -97,7 +97,7 @@ public final class Json {
         return value.toPrettyString();
     }
 
-    /** The value at the path, or a missing node. */
+    /** Returns the value at the path, or a missing node. */
     public static JsonNode at(JsonNode node, String... path) {
         JsonNode here = node;
         for (String field : path) {
@@ -106,13 +106,13 @@ public final class Json {
         return here;
     }
 
-    /** The text at the path, or the empty string. */
+    /** Returns the text at the path, or the empty string. */
     public static String text(JsonNode node, String... path) {
         JsonNode found = at(node, path);
         return found.isValueNode() && !found.isNull() ? found.asText() : "";
     }
 
-    /** The object under the field, created when it is absent or no object. */
+    /** Returns the object in the field. Creates it if the field is absent or has another type. */
     public static ObjectNode child(ObjectNode parent, String field) {
         if (parent.get(field) instanceof ObjectNode found) {
             return found;
@@ -120,7 +120,7 @@ public final class Json {
         return parent.putObject(field);
     }
 
-    /** The list under the field, created when it is absent or no list. */
+    /** Returns the array in the field. Creates it if the field is absent or has another type. */
     public static ArrayNode childArray(ObjectNode parent, String field) {
         if (parent.get(field) instanceof ArrayNode found) {
             return found;
@@ -136,12 +136,14 @@ public final class Json {
         return !(node instanceof MissingNode) && !node.isNull();
     }
 
-    /** The same tree with numbers in the form that parsing gives them, so that equality means equality. */
+    /**
+     * Returns a copy whose numbers have the node types that parsing produces, so that {@code equals} compares by value.
+     */
     public static ObjectNode normalised(ObjectNode object) {
         try {
             return (ObjectNode) parse(write(object));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a written JSON tree can always be read", e);
+            throw new IllegalStateException("failed to parse a serialized JSON tree", e);
         }
     }
 }

@@ -1,4 +1,7 @@
-/** JSON trees as the API server handles them. Trees handed to or taken from the store are never changed; a writer copies first. */
+/**
+ * Helpers for Jackson JSON trees. Trees passed to or read from the store are shared between threads and must not be
+ * modified; copy a tree before changing it.
+ */
 @NullMarked
 package io.kvcluster.kubeapi.json;
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** All kinds served now. Immutable: a changed CustomResourceDefinition makes a new catalog. */
+/** All kinds currently served. Immutable: a CRD change creates a new catalog. */
 public final class Catalog {
     private final List<ResourceKind> kinds;
 
@@ -16,7 +16,7 @@ public final class Catalog {
         this.kinds = List.copyOf(kinds);
     }
 
-    /** The built-in kinds and those of the definitions. */
+    /** Builds a catalog from the built-in kinds and the given CRDs. */
     public static Catalog of(List<ResourceKind> builtIn, Iterable<? extends JsonNode> definitions) {
         List<ResourceKind> kinds = new ArrayList<>(builtIn);
         definitions.forEach(definition -> kinds.addAll(CustomKinds.of(definition)));
@@ -33,7 +33,7 @@ public final class Catalog {
                 .findFirst();
     }
 
-    /** The kinds of one group and version, in a stable order. */
+    /** Returns the kinds of one group and version, in a stable order. */
     public Stream<ResourceKind> in(String group, String version) {
         return kinds.stream().filter(k -> k.group().equals(group) && k.version().equals(version));
     }
@@ -42,7 +42,7 @@ public final class Catalog {
         return kinds.stream();
     }
 
-    /** The named groups, without the core group. */
+    /** Returns the named API groups, without the core group. */
     public Set<String> groups() {
         Set<String> groups = new LinkedHashSet<>();
         kinds.stream().map(ResourceKind::group).filter(g -> !g.isEmpty()).forEach(groups::add);

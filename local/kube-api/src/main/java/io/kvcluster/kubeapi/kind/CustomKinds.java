@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class CustomKinds {
     private CustomKinds() {}
 
-    /** One kind for each served version. Conversion does not exist here: all versions see the stored object. */
+    /** Returns one kind per served version. Conversion is not supported: every version returns the stored object. */
     static List<ResourceKind> of(JsonNode definition) {
         JsonNode spec = definition.path("spec");
         JsonNode names = spec.path("names");

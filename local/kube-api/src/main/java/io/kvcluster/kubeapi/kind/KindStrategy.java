@@ -7,25 +7,27 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** The treatment of objects of one kind beyond their schema. Called on the store's thread; keeps no state. */
+/**
+ * Kind-specific behaviour that the schema cannot express. Implementations are stateless and run on the store thread.
+ */
 public interface KindStrategy {
-    /** For a kind whose schema says it all. */
+    /** Strategy for kinds that need only their schema. */
     KindStrategy NONE = new KindStrategy() {};
 
-    /** Fills in the fields that the server decides; {@code old} is null for a new object. Changes the object. */
+    /** Sets server-assigned fields in place. {@code old} is null on create. */
     default void prepare(ObjectNode object, @Nullable ObjectNode old, Transaction tx) {}
 
-    /** Checks across fields, and of changes; {@code old} is null for a new object. */
+    /** Validates cross-field constraints and updates. {@code old} is null on create. */
     default List<FieldError> validate(ObjectNode object, @Nullable ObjectNode old) {
         return List.of();
     }
 
-    /** How long a deleted object stays so that its processes can end. */
+    /** Returns how long a deleted object is kept so that its processes can exit. */
     default long gracePeriodSeconds(ObjectNode object, OptionalLong requested) {
         return 0;
     }
 
-    /** Whether something besides its finalizers keeps a deleted object. */
+    /** Returns whether anything other than {@code metadata.finalizers} blocks the removal of a deleted object. */
     default boolean isHeld(ObjectNode object) {
         return false;
     }

@@ -4,9 +4,9 @@ import io.kvcluster.kubeapi.error.FieldError;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The forms of names, each with the sentence of the real API server about a name that is not of that form. */
+/** Object name formats, each with the validation message of kube-apiserver. */
 public enum NameForm {
-    /** RFC 1123 subdomain: most kinds. */
+    /** RFC 1123 subdomain, used by most kinds. */
     SUBDOMAIN(
             NameForm.SUBDOMAIN_PATTERN,
             NameForm.LONGEST,
@@ -20,17 +20,17 @@ public enum NameForm {
             "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and"
                     + " must start and end with an alphanumeric character (e.g. 'my-name',  or"
                     + " '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')"),
-    /** RFC 1035 label, as the DNS names of Services are. */
+    /** RFC 1035 label, used by Services. */
     DNS_LABEL(
             "[a-z]([-a-z0-9]*[a-z0-9])?",
             63,
             "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an"
                     + " alphabetic character, and end with an alphanumeric character (e.g. 'my-name', "
                     + " or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')"),
-    /** Any text that fits into a path, such as {@code system:node}. */
+    /** Any path segment, such as {@code system:node}. */
     PATH_SEGMENT("(?s).*", NameForm.LONGEST, "");
 
-    /** Also the prefix of a label's key. */
+    /** Also used for the prefix of a label key. */
     public static final String SUBDOMAIN_PATTERN = "[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*";
 
     private static final int LONGEST = 253;
@@ -45,7 +45,7 @@ public enum NameForm {
         this.demand = demand;
     }
 
-    /** The error of a name, if it has one. */
+    /** Returns the validation error of a name, or empty if the name is valid. */
     public Optional<FieldError> check(String name) {
         boolean tooLong = name.length() > maxLength;
         if (!tooLong && pattern.matcher(name).matches()) {

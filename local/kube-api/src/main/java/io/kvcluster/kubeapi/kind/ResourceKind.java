@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One kind as the API serves it.
+ * A kind served by the API.
  *
  * @param group API group, empty for the core group
- * @param custom whether a CustomResourceDefinition made it
- * @param hasStatus whether it has a status subresource
- * @param scale where its scale subresource finds its numbers, or null when it has none
- * @param schemaSource its schema, made when it is first needed
+ * @param custom whether a CRD defines the kind
+ * @param hasStatus whether the kind has a status subresource
+ * @param scale field paths of the scale subresource, or null if there is none
+ * @param schemaSource supplies the schema, which is built lazily
  */
 public record ResourceKind(
         String group,
@@ -36,12 +36,12 @@ public record ResourceKind(
     public record ScalePaths(String spec, String status, String selector) {}
 
     /**
-     * Everything about a kind that its schema does not say.
+     * Properties of a kind that are not part of its schema.
      *
-     * @param nameForm names that its objects may have
-     * @param countsGenerations whether {@code metadata.generation} counts the changes of its spec
-     * @param selectableFields fields that a field selector may name besides name and namespace
-     * @param columns its columns in a table, as kubectl prints them
+     * @param nameForm format of object names
+     * @param countsGenerations whether spec changes increment {@code metadata.generation}
+     * @param selectableFields fields allowed in field selectors, in addition to name and namespace
+     * @param columns table columns that kubectl prints
      */
     public record Behaviour(
             NameForm nameForm,
@@ -68,7 +68,10 @@ public record ResourceKind(
         return group.isEmpty() ? version : group + "/" + version;
     }
 
-    /** {@code statefulsets.apps}, {@code pods}: the name of the collection and of its place in the store. */
+    /**
+     * Returns the qualified resource name, such as {@code statefulsets.apps} or {@code pods}. It is part of the store
+     * key.
+     */
     public String resource() {
         return group.isEmpty() ? plural : plural + "." + group;
     }
@@ -77,7 +80,7 @@ public record ResourceKind(
         return new ApiError.About(group, plural, kind, name);
     }
 
-    /** Kinds are keys of maps, and the rest of them is large. */
+    /** Hashes only the plural name, because kinds are used as map keys and the other components are large. */
     @Override
     public int hashCode() {
         return plural.hashCode();

@@ -1,4 +1,8 @@
-/** The kinds that this API server knows: the built-in ones and those that custom resource definitions add. */
+/**
+ * Describes the kinds that the API server serves, both built-in and defined by CRDs. {@link
+ * io.kvcluster.kubeapi.kind.Catalog} is an immutable list of {@link io.kvcluster.kubeapi.kind.ResourceKind}s and is
+ * replaced when a CRD changes.
+ */
 @NullMarked
 package io.kvcluster.kubeapi.kind;
 

@@ -5,17 +5,17 @@ import io.fabric8.zjsonpatch.JsonPatch;
 import io.fabric8.zjsonpatch.JsonPatchException;
 import io.kvcluster.kubeapi.error.ApiError;
 
-/** JSON patch (RFC 6902), refused in the way of the API server. */
+/** JSON patch (RFC 6902), with the error responses of kube-apiserver. */
 public final class JsonPatches {
     private static final int MAX_OPERATIONS = 10_000;
 
     private JsonPatches() {}
 
     /**
-     * The patched value; neither argument is changed.
+     * Returns the patched value without modifying the arguments.
      *
-     * @throws ApiError 400 when the patch is malformed, 413 when it is too long, 422 when it does not fit the value or a
-     *     test in it fails
+     * @throws ApiError 400 if the patch is malformed, 413 if it has too many operations, 422 if it cannot be applied or
+     *     a {@code test} operation fails
      */
     public static JsonNode apply(JsonNode target, JsonNode patch, ApiError.About about) {
         if (!patch.isArray()) {

@@ -8,7 +8,7 @@ import io.kvcluster.kubeapi.json.Json;
 public final class MergePatch {
     private MergePatch() {}
 
-    /** The patched value; neither argument is changed. */
+    /** Returns the patched value without modifying the arguments. */
     public static JsonNode apply(JsonNode target, JsonNode patch) {
         if (!(patch instanceof ObjectNode changes)) {
             return patch.deepCopy();

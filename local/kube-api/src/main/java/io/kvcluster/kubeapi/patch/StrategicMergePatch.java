@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Strategic merge patch: as a merge patch, but lists that have a merge key are merged item by item, and the directives
- * {@code $patch}, {@code $deleteFromPrimitiveList}, {@code $setElementOrder} and {@code $retainKeys} are understood.
+ * Strategic merge patch: a merge patch that merges lists item by item if they have a merge key. Supports the directives
+ * {@code $patch}, {@code $deleteFromPrimitiveList}, {@code $setElementOrder} and {@code $retainKeys}.
  */
 public final class StrategicMergePatch {
     private static final String DIRECTIVE = "$patch";
@@ -24,9 +24,9 @@ public final class StrategicMergePatch {
     private StrategicMergePatch() {}
 
     /**
-     * The patched object; neither argument is changed.
+     * Returns the patched object without modifying the arguments.
      *
-     * @throws ApiError 400 when an item of a merged list lacks its key or a directive is unknown
+     * @throws ApiError 400 if an item of a merged list lacks its merge key or a directive is unknown
      */
     public static ObjectNode apply(ObjectNode target, ObjectNode patch, Schema schema) {
         String directive = Json.text(patch, DIRECTIVE);
@@ -154,8 +154,8 @@ public final class StrategicMergePatch {
     }
 
     /**
-     * Puts the items that the patch names in its order, among the others: an item that is new comes as early as it can,
-     * one that was there keeps its place among those that the patch does not name.
+     * Interleaves the items named in the patch, in patch order, with the other items. A new item is placed as early as
+     * possible. An existing item keeps its position relative to the items that the patch does not name.
      */
     private static ArrayNode ordered(ArrayNode items, List<JsonNode> patchOrder, List<JsonNode> before) {
         List<JsonNode> named = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** JSON merge patch and strategic merge patch on JSON trees. */
+/** JSON patch, JSON merge patch and strategic merge patch. All are pure functions on JSON trees. */
 @NullMarked
 package io.kvcluster.kubeapi.patch;
 

@@ -5,15 +5,15 @@ import io.kvcluster.kubeapi.json.Json;
 import java.util.OptionalLong;
 
 /**
- * How a deletion is to be done. Empty texts mean "not given".
+ * Options of a delete request. An empty string means that the option is not set.
  *
- * @param graceSeconds time for a pod to end; other kinds ignore it
- * @param uid delete only the object with this uid
- * @param resourceVersion delete only this version
+ * @param graceSeconds termination grace period of a pod; ignored for other kinds
+ * @param uid precondition on the object's UID
+ * @param resourceVersion precondition on the object's resource version
  */
 public record DeleteOptions(
         boolean dryRun, OptionalLong graceSeconds, Propagation propagation, String uid, String resourceVersion) {
-    /** The fate of the objects that a deleted one owns. */
+    /** Deletion propagation policy for dependent objects. */
     public enum Propagation {
         BACKGROUND,
         FOREGROUND,
@@ -23,12 +23,12 @@ public record DeleteOptions(
     public static final DeleteOptions PLAIN =
             new DeleteOptions(false, OptionalLong.empty(), Propagation.BACKGROUND, "", "");
 
-    /** At once, as a kubelet confirms the end of a pod; only the object with this uid. */
+    /** Deletes the object with this UID without a grace period, as a kubelet does after a pod has terminated. */
     public static DeleteOptions confirmed(String uid) {
         return new DeleteOptions(false, OptionalLong.of(0), Propagation.BACKGROUND, uid, "");
     }
 
-    /** Only the object with this uid, at the object's own pace. */
+    /** Deletes the object with this UID, with its default grace period. */
     public static DeleteOptions only(String uid) {
         return new DeleteOptions(false, OptionalLong.empty(), Propagation.BACKGROUND, uid, "");
     }

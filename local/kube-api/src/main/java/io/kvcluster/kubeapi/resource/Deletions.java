@@ -13,7 +13,7 @@ import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Deleting: at once, or by a deletion timestamp when finalizers or a running pod must go first. */
+/** Deletes an object immediately, or sets its deletion timestamp if finalizers or a grace period delay the removal. */
 final class Deletions {
     private final Clock clock;
 
@@ -55,7 +55,7 @@ final class Deletions {
         return Written.updated(store ? tx.put(key, next) : next, List.of());
     }
 
-    /** Whether nothing holds an object back that is being deleted. */
+    /** Returns whether the object is marked for deletion and nothing blocks its removal. */
     static boolean isDone(ObjectNode object, ResourceKind kind) {
         JsonNode metadata = object.path("metadata");
         return metadata.has("deletionTimestamp")
@@ -66,7 +66,7 @@ final class Deletions {
 
     static void checkPreconditions(ResourceKind kind, ObjectNode old, DeleteOptions options) {
         String name = Json.text(old, "metadata", "name");
-        // The real API server words this one with the kind of custom objects, and with the resource of others.
+        // In this message, kube-apiserver uses the kind for custom resources and the resource name for built-in kinds.
         ApiError.About about =
                 kind.custom() ? new ApiError.About(kind.group(), kind.kind(), kind.kind(), name) : kind.about(name);
         String uid = Json.text(old, "metadata", "uid");

@@ -13,7 +13,10 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
-/** Deletes a pod if its disruption budget allows that. The budget's controller writes the number of allowed disruptions into its status. */
+/**
+ * Deletes a pod if its disruption budget allows it. The disruption controller maintains {@code
+ * status.disruptionsAllowed}.
+ */
 final class Evictions {
     private static final String BUDGETS = BuiltInKinds.POD_DISRUPTION_BUDGET.resource();
     private static final int ASK_AGAIN_SECONDS = 10;
@@ -70,7 +73,7 @@ final class Evictions {
         long healthy = Json.at(budget, "status", "currentHealthy").asLong();
         boolean always = Json.text(budget, "spec", "unhealthyPodEvictionPolicy").equals("AlwaysAllow");
         if (!isReady(pod) && (always || healthy >= desired && desired > 0)) {
-            return; // an unhealthy pod does not serve: no disruption
+            return; // Evicting a pod that is not ready does not consume the budget.
         }
         if (Json.at(budget, "status", "observedGeneration").asLong()
                 < Json.at(budget, "metadata", "generation").asLong()) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The rules for the metadata of every kind: names, labels, owners and finalizers. */
+/** Validates the metadata common to all kinds: names, labels, owner references and finalizers. */
 final class MetadataValidation {
     private static final Pattern VALUE_FORM = Pattern.compile("(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?");
     private static final Pattern KEY_FORM =
@@ -19,7 +19,7 @@ final class MetadataValidation {
 
     private MetadataValidation() {}
 
-    /** @throws ApiError 400 when the object is not of the kind, namespace or name that the request names */
+    /** @throws ApiError 400 if the object's API version, kind or namespace does not match the request */
     static void checkTarget(ObjectNode object, ResourceKind kind, String namespace) {
         String apiVersion = Json.text(object, "apiVersion");
         if (!apiVersion.isEmpty() && !apiVersion.equals(kind.apiVersion())) {
@@ -44,7 +44,7 @@ final class MetadataValidation {
         }
     }
 
-    /** Empty maps and lists of the metadata are the same as absent ones. */
+    /** Removes empty maps and lists from the metadata, because they are equivalent to absent ones. */
     static void dropEmpty(ObjectNode object) {
         ObjectNode metadata = Json.metadata(object);
         for (String field : List.of("labels", "annotations", "finalizers", "ownerReferences", "managedFields")) {
@@ -107,7 +107,7 @@ final class MetadataValidation {
         }
     }
 
-    /** While an object is being deleted, finalizers can only go. */
+    /** Finalizers cannot be added to an object that is being deleted. */
     static List<FieldError> checkFinalizers(ObjectNode object, ObjectNode old) {
         if (Json.text(old, "metadata", "deletionTimestamp").isEmpty()) {
             return List.of();

@@ -3,7 +3,7 @@ package io.kvcluster.kubeapi.resource;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
-/** Makes uids, and the ends of names for objects that have only a {@code generateName}. */
+/** Generates UIDs and the random name suffixes for {@code generateName}. */
 final class NameGenerator {
     private static final String SUFFIX_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 5;

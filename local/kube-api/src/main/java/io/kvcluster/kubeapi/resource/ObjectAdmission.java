@@ -16,15 +16,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The checks before an object is stored: unknown fields, defaults, the kind's strategy, schema and CEL rules. */
+/**
+ * Prepares and validates an object before it is stored: unknown fields, defaults, kind strategy, schema and CEL rules.
+ */
 final class ObjectAdmission {
     private ObjectAdmission() {}
 
     /**
-     * Removes unknown fields. Changes the object.
+     * Removes unknown fields in place.
      *
-     * @return warnings about them, when the request asked for warnings
-     * @throws ApiError 400 about unknown fields when the request is strict, or about a field of the wrong type
+     * @return warnings for the unknown fields, if the request uses {@code fieldValidation=Warn}
+     * @throws ApiError 400 if a field has the wrong type, or a strict request has unknown fields
      */
     static List<String> decode(ObjectNode object, ResourceKind kind, WriteOptions options) {
         List<String> unknown = Shaping.prune(object, kind.schema()).stream()
@@ -43,7 +45,11 @@ final class ObjectAdmission {
         return options.unknownFields() == WriteOptions.UnknownFields.WARN ? unknown : List.of();
     }
 
-    /** The same for the result of a patch. @throws ApiError 422 about unknown fields when the request is strict; else as {@link #decode} */
+    /**
+     * Like {@link #decode}, for the result of a patch.
+     *
+     * @throws ApiError 422 if a strict request has unknown fields; otherwise as for {@link #decode}
+     */
     static List<String> decodePatched(ObjectNode object, ResourceKind kind, WriteOptions options) {
         if (options.unknownFields() == WriteOptions.UnknownFields.STRICT) {
             List<String> unknown = Shaping.prune(object.deepCopy(), kind.schema());
@@ -63,10 +69,10 @@ final class ObjectAdmission {
     }
 
     /**
-     * An apply says of each of its fields that it is to be there.
+     * Like {@link #decode}, for server-side apply, which always rejects unknown fields.
      *
-     * @param namespace as the request names it, which may be not at all
-     * @throws ApiError 500 about fields that the schema does not have
+     * @param namespace the namespace in the applied object, possibly empty
+     * @throws ApiError 500 if a field is not in the schema
      */
     static List<String> decodeApplied(ObjectNode config, String namespace, ResourceKind kind, WriteOptions options) {
         List<String> unknown = Shaping.prune(config.deepCopy(), kind.schema());
@@ -91,9 +97,9 @@ final class ObjectAdmission {
     }
 
     /**
-     * Completes and checks the object. Changes it.
+     * Applies defaults in place and validates the object.
      *
-     * @throws ApiError 422 with everything that is wrong
+     * @throws ApiError 422 with all validation errors
      */
     static void admit(ObjectNode object, @Nullable ObjectNode old, ResourceKind kind, Transaction tx) {
         Schema schema = kind.schema();

@@ -15,7 +15,9 @@ public enum PatchType {
         this.contentType = contentType;
     }
 
-    /** @throws ApiError 415 when the type is no patch type, or is strategic and the kind is a custom one */
+    /**
+     * @throws ApiError 415 if the content type is not a patch type, or is strategic merge patch for a custom resource
+     */
     public static PatchType of(String contentType, boolean custom) {
         String bare = contentType.split(";", 2)[0].strip();
         for (PatchType type : values()) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** How many objects a namespace may have, counted anew for each new object. */
+/** Enforces object count quotas by recounting the namespace's objects on every create. */
 final class Quotas {
     private static final String RESOURCE = BuiltInKinds.RESOURCE_QUOTA.resource();
     private static final String COUNT = "count/";
@@ -21,10 +21,10 @@ final class Quotas {
 
     private Quotas() {}
 
-    /** One bound of a quota with the present number. */
+    /** One limit of a quota and its current usage. */
     private record Bound(String name, long used, long hard) {}
 
-    /** @throws ApiError 403 when a quota has no room for one more object of the kind */
+    /** @throws ApiError 403 if one more object of this kind would exceed a quota */
     static void check(Transaction tx, ResourceKind kind, String namespace, String name) {
         for (ObjectNode quota : tx.list(RESOURCE, namespace)) {
             List<Bound> exceeded = bounds(tx, quota).stream()
@@ -46,7 +46,6 @@ final class Quotas {
                 .collect(Collectors.joining(","));
     }
 
-    /** The status of a quota. */
     static ObjectNode status(Transaction tx, ObjectNode quota) {
         ObjectNode status = Json.object();
         ObjectNode hard = status.putObject("hard");
@@ -58,7 +57,7 @@ final class Quotas {
         return status;
     }
 
-    /** Ordered by name. */
+    /** Returns the quota's limits, ordered by name. */
     private static List<Bound> bounds(Transaction tx, ObjectNode quota) {
         String namespace = Json.text(quota, "metadata", "namespace");
         Map<String, Bound> bounds = new TreeMap<>();

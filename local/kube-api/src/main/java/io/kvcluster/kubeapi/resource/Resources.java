@@ -22,9 +22,11 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * All that can be done with objects, for the HTTP server and for the controllers of this process alike. Every method may be
- * called by any thread; each is one step on the store's thread. Objects that come out are not to be changed; objects that
- * go in are not kept. Refusals are {@link ApiError}s. The names of namespaces are empty for kinds without one.
+ * All operations on API objects, shared by the HTTP server and the in-process controllers.
+ *
+ * <p>Thread-safe: operations run as transactions on the store thread. Returned objects must not be modified, and
+ * arguments are not retained. Failures are thrown as {@link ApiError}. Pass an empty namespace for cluster-scoped
+ * kinds.
  */
 public final class Resources {
     static final ResourceKind DEFINITIONS = BuiltInKinds.CUSTOM_RESOURCE_DEFINITION;
@@ -57,7 +59,7 @@ public final class Resources {
         return catalog;
     }
 
-    /** @throws ApiError 404 when there is none */
+    /** @throws ApiError 404 if the object does not exist */
     public ObjectNode get(ResourceKind kind, String namespace, String name) {
         return store.call(tx -> Writes.required(tx, kind, namespace, name));
     }
@@ -66,7 +68,7 @@ public final class Resources {
         return store.call(tx -> tx.get(Writes.key(kind, namespace, name)));
     }
 
-    /** The objects of a namespace, or of all when it is empty. */
+    /** Lists the objects in a namespace, or in all namespaces if {@code namespace} is empty. */
     public Listing list(ResourceKind kind, String namespace, Predicate<? super ObjectNode> filter) {
         Listing all = store.call(tx -> new Listing(tx.list(kind.resource(), namespace), tx.revision()));
         return new Listing(all.items().stream().filter(filter).toList(), all.revision());
@@ -76,7 +78,7 @@ public final class Resources {
         return list(kind, namespace, object -> true).items();
     }
 
-    /** Every object there is at one moment, by kind. */
+    /** Returns a consistent snapshot of all objects, by kind. */
     public Map<ResourceKind, List<ObjectNode>> everything() {
         return store.call(tx -> {
             Map<ResourceKind, List<ObjectNode>> all = new LinkedHashMap<>();
@@ -85,17 +87,17 @@ public final class Resources {
         });
     }
 
-    /** Watches every kind, beginning with the next change. */
+    /** Watches all kinds, starting with the next change. */
     public Watch watchEverything() {
         return store.watchEverything();
     }
 
-    /** Watches all objects of a kind, beginning with those that are there. */
+    /** Watches one kind, starting with the existing objects. */
     public Watch watch(ResourceKind kind) {
         return store.watchFromNow(kind.resource());
     }
 
-    /** @throws ApiError 410 when changes since that revision are no longer known */
+    /** @throws ApiError 410 if the revision is older than the retained history */
     public Watch watchAfter(ResourceKind kind, long revision) {
         return store.watchAfter(kind.resource(), revision);
     }
@@ -104,7 +106,7 @@ public final class Resources {
         return admit(kind, "", options, tx -> writes.create(tx, kind, namespace, body.deepCopy(), options));
     }
 
-    /** Replaces an object, or with a subresource its status or scale. */
+    /** Replaces an object, or its status or scale subresource. */
     public Written update(
             ResourceKind kind,
             String namespace,
@@ -142,7 +144,7 @@ public final class Resources {
                 tx -> writes.patch(tx, kind, namespace, name, subresource, type, patch, options));
     }
 
-    /** Changes an object of this process's own accord: read, change, write in one step. */
+    /** Atomically reads, modifies and writes an object. For in-process callers. */
     public Written edit(
             ResourceKind kind,
             String namespace,
@@ -157,12 +159,12 @@ public final class Resources {
         });
     }
 
-    /** The scale of an object as {@code autoscaling/v1}. */
+    /** Returns the object's scale subresource as an {@code autoscaling/v1} Scale. */
     public ObjectNode scale(ResourceKind kind, String namespace, String name) {
         return Scaling.of(kind, get(kind, namespace, name));
     }
 
-    /** The status of a resource quota: its bounds and the present numbers. */
+    /** Computes the status of a ResourceQuota: its limits and current usage. */
     public ObjectNode quotaStatus(ObjectNode quota) {
         return store.call(tx -> Quotas.status(tx, quota));
     }
@@ -171,12 +173,16 @@ public final class Resources {
         return write(kind, tx -> deletions.delete(tx, kind, namespace, name, options));
     }
 
-    /** Deletes a pod if its disruption budget allows it. @param eviction as posted to the pod's subresource of that name */
+    /**
+     * Deletes a pod if its disruption budget allows it.
+     *
+     * @param eviction the Eviction object from the request body
+     */
     public Written evict(String namespace, String pod, ObjectNode eviction, WriteOptions options) {
         return write(BuiltInKinds.POD, tx -> evictions.evict(tx, namespace, pod, eviction, options));
     }
 
-    /** Deletes every object that the filter accepts; returns those. */
+    /** Deletes and returns all objects that match the filter. */
     public List<ObjectNode> deleteAll(
             ResourceKind kind, String namespace, Predicate<? super ObjectNode> filter, DeleteOptions options) {
         List<ObjectNode> gone = new ArrayList<>();
@@ -188,7 +194,7 @@ public final class Resources {
         return gone;
     }
 
-    /** Calls the webhooks that the write concerns. They do not see writes of a scale. */
+    /** Performs the write, calling any matching webhooks. Writes to the scale subresource bypass webhooks. */
     private Written admit(
             ResourceKind kind, String subresource, WriteOptions options, Function<Transaction, Written> write) {
         Webhooks now = webhooks;

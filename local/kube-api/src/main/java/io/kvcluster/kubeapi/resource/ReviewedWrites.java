@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Writes with webhooks. The store's thread never waits for them: a first step there prepares the object and stores nothing, then
- * the webhooks are called, and a second step stores their result. When the object changed in between, all of it begins anew.
+ * Performs writes that need admission webhooks without blocking the store thread. A first transaction prepares the
+ * object but stores nothing. The webhooks are then called, and a second transaction stores the result. If the object
+ * changed in between, the whole sequence is retried.
  */
 final class ReviewedWrites {
     private static final int MAX_ATTEMPTS = 5;
@@ -77,7 +78,7 @@ final class ReviewedWrites {
         return Writes.key(kind, Json.text(object, "metadata", "namespace"), Json.text(object, "metadata", "name"));
     }
 
-    /** Nothing when the object is no longer the one that the webhooks were asked about. */
+    /** Stores the result, or returns empty if the stored object changed while the webhooks were running. */
     private Optional<Written> store(
             Transaction tx, Proposal proposal, ObjectNode changed, WriteOptions options, List<String> warnings) {
         ObjectNode old = tx.get(key(proposal.kind(), proposal.object())).orElse(null);
@@ -87,7 +88,7 @@ final class ReviewedWrites {
         return Optional.of(writes.reviewed(tx, proposal, changed, options, warnings));
     }
 
-    /** Reads the store and writes nothing. */
+    /** A transaction that reads from the store and discards writes. */
     private record Unstored(Transaction tx) implements Transaction {
         @Override
         public Optional<ObjectNode> get(ObjectKey key) {

@@ -35,7 +35,7 @@ final class Scaling {
         return scale;
     }
 
-    /** Puts the replicas of the scale into the object. */
+    /** Copies the replica count from the Scale to the object. */
     static void set(ResourceKind kind, ObjectNode object, ObjectNode scale) {
         JsonNode replicas = Json.at(scale, "spec", "replicas");
         boolean absent = replicas.isMissingNode() || replicas.isNull();
@@ -60,7 +60,7 @@ final class Scaling {
         here.put(path[path.length - 1], wanted);
     }
 
-    /** Errors of the numbers of a custom object that its scale subresource shows. */
+    /** Validates the fields of a custom resource that its scale subresource exposes. */
     static List<FieldError> check(ResourceKind kind, ObjectNode object) {
         ResourceKind.ScalePaths paths = kind.scale();
         if (paths == null || !kind.custom()) {

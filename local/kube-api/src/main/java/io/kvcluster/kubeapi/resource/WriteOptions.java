@@ -1,13 +1,13 @@
 package io.kvcluster.kubeapi.resource;
 
 /**
- * How a write is to be done.
+ * Options of a write request.
  *
- * @param dryRun check everything, store nothing
+ * @param dryRun whether to validate without storing
  * @param manager name of the field manager
- * @param force take over fields that other managers own (server-side apply only)
- * @param unknownFields treatment of fields that are not in the schema
- * @param reviewed whether webhooks are called
+ * @param force whether to take ownership of conflicting fields (server-side apply only)
+ * @param unknownFields handling of fields that are not in the schema
+ * @param reviewed whether admission webhooks are called
  */
 public record WriteOptions(
         boolean dryRun, String manager, boolean force, UnknownFields unknownFields, boolean reviewed) {
@@ -22,12 +22,12 @@ public record WriteOptions(
         this(dryRun, manager, force, unknownFields, true);
     }
 
-    /** For objects that the server needs to start: a webhook that is away must not prevent that. */
+    /** Returns a copy that bypasses webhooks, so that an unreachable webhook cannot block bootstrap. */
     public WriteOptions pastWebhooks() {
         return new WriteOptions(dryRun, manager, force, unknownFields, false);
     }
 
-    /** The options of a component of this process. */
+    /** Returns the default options for an in-process component with this field manager name. */
     public static WriteOptions by(String manager) {
         return new WriteOptions(false, manager, false, UnknownFields.IGNORE);
     }

@@ -18,7 +18,7 @@ import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Creating and changing objects, inside one transaction. */
+/** Creates and updates objects within one transaction. */
 final class Writes {
     private static final List<String> KEPT_METADATA = List.of(
             "uid",
@@ -76,7 +76,7 @@ final class Writes {
         }
     }
 
-    /** Stores a prepared new object; {@code owned} carries the managed fields of an apply, or is empty. */
+    /** Stores a prepared new object. {@code owned} carries the managed fields of a server-side apply, or is empty. */
     private Written insert(
             Transaction tx,
             ResourceKind kind,
@@ -139,7 +139,7 @@ final class Writes {
         return change(tx, kind, old, body, subresource, false, options, warnings);
     }
 
-    /** @throws ApiError 409 when the object names another version or uid than the stored one */
+    /** @throws ApiError 409 if the object's resource version or UID differs from the stored one */
     static void checkVersion(ResourceKind kind, ObjectNode old, ObjectNode next) {
         String name = Json.text(old, "metadata", "name");
         String uid = Json.text(next, "metadata", "uid");
@@ -178,7 +178,7 @@ final class Writes {
             case JSON -> JsonPatches.apply(base, patch, kind.about(name));
             case MERGE -> MergePatch.apply(base, patch);
             case STRATEGIC -> StrategicMergePatch.apply(base, object(patch), kind.schema());
-            case APPLY -> throw new IllegalStateException("handled above");
+            case APPLY -> throw new IllegalStateException("unreachable: apply patches are handled above");
         };
         if (scale) {
             return scale(tx, kind, old, object(patched), options);
@@ -257,7 +257,9 @@ final class Writes {
         return change(tx, kind, old, next, subresource, true, options, warnings);
     }
 
-    /** Stores the result of webhooks for an object that this class prepared. Their changes belong to no field manager. */
+    /**
+     * Stores an object that this class prepared and webhooks then mutated. No field manager owns the webhooks' changes.
+     */
     Written reviewed(
             Transaction tx, Proposal proposal, ObjectNode changed, WriteOptions options, List<String> warnings) {
         ResourceKind kind = proposal.kind();
@@ -273,7 +275,7 @@ final class Writes {
                 : change(tx, kind, old, object, proposal.subresource(), true, options, warnings);
     }
 
-    /** Completes, checks and stores the next state of an object. Only fields of the subresource are taken over. */
+    /** Defaults, validates and stores an update. Only fields that belong to the given subresource are updated. */
     private Written change(
             Transaction tx,
             ResourceKind kind,
@@ -349,7 +351,7 @@ final class Writes {
         }
     }
 
-    /** The part whose changes the generation counts: all but metadata and status. */
+    /** Returns the part of the object whose changes increment the generation: everything except metadata and status. */
     private static ObjectNode specOf(ObjectNode object, ResourceKind kind) {
         ObjectNode rest = object.deepCopy();
         rest.remove("metadata");

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * The answer to a write.
+ * Result of a write.
  *
- * @param object the object as it is now; of a removed object its last state
- * @param created whether it is new
- * @param removed whether it is gone, rather than waiting for finalizers or its grace period
- * @param warnings sentences for the person behind the request
+ * @param object the current object, or its last state if it was removed
+ * @param created whether the object was created
+ * @param removed whether the object was removed, rather than waiting for finalizers or its grace period
+ * @param warnings warnings for the client
  */
 public record Written(ObjectNode object, boolean created, boolean removed, List<String> warnings) {
     static Written created(ObjectNode object, List<String> warnings) {

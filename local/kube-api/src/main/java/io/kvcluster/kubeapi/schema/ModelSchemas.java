@@ -14,10 +14,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Structural schemas of built-in kinds, derived from the Java model that the Kubernetes client ships, and its traits. Thread-safe. */
+/** Derives structural schemas of built-in kinds from the fabric8 model classes and {@link ModelTraits}. Thread-safe. */
 public final class ModelSchemas {
     private static final String DATE_TIME = "date-time";
-    /** The metadata of every kind. */
+    /** Schema of {@code metadata}, shared by all kinds. */
     public static final Schema METADATA = new ModelSchemas(new ModelTraits()).of(ObjectMeta.class);
 
     private final ModelTraits traits;
@@ -27,7 +27,7 @@ public final class ModelSchemas {
         this.traits = traits;
     }
 
-    /** The schema of a model class. */
+    /** Returns the schema of a model class. */
     public synchronized Schema of(Class<?> model) {
         return Schema.of(describe(Json.MAPPER.constructType(model)));
     }
@@ -118,7 +118,7 @@ public final class ModelSchemas {
             try {
                 schema.set("default", Json.parse(missing.getBytes(StandardCharsets.UTF_8)));
             } catch (JsonProcessingException e) {
-                throw new IllegalStateException("default of " + type + "." + field, e);
+                throw new IllegalStateException("invalid JSON in the default value of " + type + "." + field, e);
             }
         }
         if (List.of("creationTimestamp", "deletionTimestamp").contains(field)) {

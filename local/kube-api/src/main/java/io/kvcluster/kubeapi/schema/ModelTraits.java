@@ -8,12 +8,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Traits that the Java model of built-in kinds lacks: how lists merge, and defaults. A field is named
- * {@code Type.field}; the values are those of the Kubernetes API types (their listType, patchStrategy and defaulting). The
- * types that several kinds share are known from the start, and each kind adds its own before the first schema is made.
+ * List merge strategies and defaults, which the fabric8 model classes lack. Fields are named {@code Type.field}. The
+ * values follow the listType, patchStrategy and defaulting of the Kubernetes API types. The constructor registers
+ * shared types; each kind must register its own traits before the first schema is built.
  */
 public final class ModelTraits {
-    /** Merging of a list field: the keys of server-side apply (none: a set), of which strategic merge uses the first. */
+    /**
+     * Merge keys of a list field. Server-side apply uses all keys and strategic merge patch uses the first. No keys
+     * means a set.
+     */
     record Merge(List<String> keys) {
         String patchKey() {
             return keys.isEmpty() ? "" : keys.getFirst();
@@ -87,23 +90,26 @@ public final class ModelTraits {
         }
     }
 
-    /** A list that merges item by item. @param keys of its items; none for a set of scalars */
+    /**
+     * Declares a list that is merged item by item.
+     *
+     * @param keys merge keys of the items; none for a set of scalars
+     */
     public void list(String field, String... keys) {
         lists.put(field, new Merge(List.of(keys)));
     }
 
-    /** A map or structure that is replaced as a whole. */
+    /** Declares a map or struct that is replaced as a whole. */
     public void atomicField(String field) {
         atomicFields.add(field);
     }
 
-    /** @param json the default of an absent field */
+    /** @param json default value for the field, as JSON */
     public void defaultValue(String field, String json) {
         defaults.put(field, json);
     }
 
-    @Nullable
-    Merge merge(String type, String field) {
+    @Nullable Merge merge(String type, String field) {
         return lists.get(type + "." + field);
     }
 
@@ -115,8 +121,7 @@ public final class ModelTraits {
         return atomicFields.contains(type + "." + field);
     }
 
-    @Nullable
-    String defaultOf(String type, String field) {
+    @Nullable String defaultOf(String type, String field) {
         return defaults.get(type + "." + field);
     }
 }

@@ -12,12 +12,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A structural schema, read from the OpenAPI form that a CustomResourceDefinition carries. Built-in kinds are given the
- * same form ({@link ModelSchemas}), so that defaulting, pruning, validation, patches and field ownership know only one
- * kind of schema. Immutable.
+ * An immutable structural schema, read from the OpenAPI form used in CRDs. {@link ModelSchemas} converts built-in kinds
+ * to the same form, so defaulting, pruning, validation, patching and field ownership share one representation.
  */
 public final class Schema {
-    /** The JSON type a value must have. ANY stands where the schema names none. */
+    /** The required JSON type of a value. ANY means that the schema specifies no type. */
     public enum Type {
         OBJECT,
         ARRAY,
@@ -29,14 +28,14 @@ public final class Schema {
         ANY
     }
 
-    /** How a list merges: as a whole, as a set of scalars, or item by item with keys. */
+    /** Merge behaviour of a list: replaced as a whole, merged as a set of scalars, or merged by key. */
     public enum ListType {
         ATOMIC,
         SET,
         MAP
     }
 
-    /** A rule of {@code x-kubernetes-validations}. Absent texts are empty. */
+    /** A rule of {@code x-kubernetes-validations}. Absent fields are empty strings. */
     public record Rule(
             String rule,
             String message,
@@ -45,7 +44,7 @@ public final class Schema {
             String fieldPath,
             boolean optionalOldSelf) {}
 
-    /** A schema that says nothing: every value is fine and unknown fields are kept. */
+    /** A schema that accepts any value and preserves unknown fields. */
     public static final Schema ANYTHING = new Schema(com.fasterxml.jackson.databind.node.JsonNodeFactory.instance
             .objectNode()
             .put("x-kubernetes-preserve-unknown-fields", true));
@@ -77,7 +76,10 @@ public final class Schema {
                 .put("x-kubernetes-preserve-unknown-fields", true));
     }
 
-    /** Reads the schema of a whole object; metadata, apiVersion and kind are known even when it does not name them. */
+    /**
+     * Reads the schema of a top-level object. {@code metadata}, {@code apiVersion} and {@code kind} are always
+     * declared.
+     */
     public static Schema ofObject(JsonNode openApi, Schema metadata) {
         Schema schema = new Schema(openApi);
         Schema text = new Schema(com.fasterxml.jackson.databind.node.JsonNodeFactory.instance
@@ -126,7 +128,7 @@ public final class Schema {
         return Collections.unmodifiableMap(properties);
     }
 
-    /** The schema of map values, when the object is a map. */
+    /** Returns the schema of the values if the object is a map, otherwise null. */
     public @Nullable Schema additional() {
         return additional;
     }
@@ -135,7 +137,7 @@ public final class Schema {
         return items;
     }
 
-    /** The schema of a field of an object: declared, of map values, or one that says nothing. */
+    /** Returns the schema of a field: the declared schema, else the schema of map values, else {@link #ANYTHING}. */
     public Schema field(String name) {
         Schema declared = properties.get(name);
         if (declared != null) {
@@ -188,12 +190,15 @@ public final class Schema {
         return Collections.unmodifiableList(listKeys);
     }
 
-    /** The key by which strategic merge matches items, or the empty string when it replaces the list. */
+    /** Returns the strategic merge patch key of a list, or the empty string if it has none. */
     public String patchKey() {
         return source.path("x-kubernetes-patch-merge-key").asText("");
     }
 
-    /** Whether strategic merge adds to the list (of scalars, or by {@link #patchKey()}) instead of replacing it. */
+    /**
+     * Returns whether a strategic merge patch merges this list (as scalars, or by {@link #patchKey()}) instead of
+     * replacing it.
+     */
     public boolean patchMerges() {
         return source.path("x-kubernetes-patch-strategy").asText("").contains("merge");
     }
@@ -202,12 +207,12 @@ public final class Schema {
         return source.get("default");
     }
 
-    /** The OpenAPI form this was read from; not to be changed. */
+    /** Returns the OpenAPI source of this schema. Do not modify it. */
     public JsonNode source() {
         return source;
     }
 
-    /** All properties by name with their OpenAPI form, for publishing; not to be changed. */
+    /** Returns the OpenAPI form with all properties, for publishing. Do not modify it. */
     public ObjectNode openApi() {
         ObjectNode copy = source.deepCopy();
         if (type == Type.OBJECT && !properties.isEmpty()) {

@@ -6,14 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Brings an object into the shape of its schema: unknown fields and stray nulls go, defaults come. Changes in place. */
+/** Prunes unknown fields and invalid nulls from an object and applies defaults. Modifies the object in place. */
 public final class Shaping {
     private Shaping() {}
 
     /**
-     * Removes every field that the schema does not know.
+     * Removes all fields that the schema does not declare.
      *
-     * @return the paths of the removed fields, in the order in which they were found
+     * @return the paths of the removed fields, in traversal order
      */
     public static List<String> prune(ObjectNode object, Schema schema) {
         List<String> unknown = new ArrayList<>();
@@ -46,7 +46,7 @@ public final class Shaping {
         }
     }
 
-    /** Removes nulls of fields that may not be null (a default takes their place), then adds missing defaults. */
+    /** Removes nulls from non-nullable fields, then sets defaults for missing fields. */
     public static void applyDefaults(JsonNode value, Schema schema) {
         if (value instanceof ObjectNode object) {
             dropNulls(object, schema);

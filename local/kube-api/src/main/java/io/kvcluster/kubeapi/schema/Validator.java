@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Checks a value against a structural schema, with the error messages of kube-apiserver. A general JSON schema
- * library is not used here because the sentences and their order are the interface: scripts and tests compare them.
+ * Validates a value against a structural schema. A general JSON Schema library is not used because the error messages
+ * and their order must match kube-apiserver: scripts and tests compare them.
  */
 public final class Validator {
     private static final Map<String, Pattern> PATTERNS = new ConcurrentHashMap<>();
@@ -28,7 +28,7 @@ public final class Validator {
 
     private Validator() {}
 
-    /** Everything wrong with the value, ordered by field name; empty when nothing is. */
+    /** Returns all validation errors, ordered by field name. */
     public static List<FieldError> validate(JsonNode value, Schema schema) {
         return validate(value, schema, "");
     }

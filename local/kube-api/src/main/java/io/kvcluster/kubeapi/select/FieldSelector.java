@@ -19,10 +19,10 @@ public final class FieldSelector implements Predicate<JsonNode> {
     }
 
     /**
-     * Reads a selector.
+     * Parses a selector.
      *
-     * @param supported fields that it may name besides name and namespace
-     * @throws ApiError 400 when it is malformed or names a field that the kind does not support
+     * @param supported allowed fields, in addition to name and namespace
+     * @throws ApiError 400 if the selector is malformed or uses an unsupported field
      */
     public static FieldSelector parse(String text, Set<String> supported) {
         List<Term> terms = new ArrayList<>();

@@ -42,7 +42,7 @@ public final class LabelSelector implements Predicate<JsonNode> {
         this.requirements = requirements;
     }
 
-    /** @throws ApiError 400 when the text is no selector */
+    /** @throws ApiError 400 if the text is not a valid selector */
     public static LabelSelector parse(String text) {
         List<Requirement> all = new ArrayList<>();
         Matcher matcher = ONE.matcher(text);
@@ -94,7 +94,7 @@ public final class LabelSelector implements Predicate<JsonNode> {
         return new LabelSelector(all);
     }
 
-    /** Every label of the map, as in the selector of a Service. */
+    /** Returns a selector that requires every label in the map, like the selector of a Service. */
     public static LabelSelector ofLabels(JsonNode labels) {
         List<Requirement> all = new ArrayList<>();
         labels.properties()

@@ -1,4 +1,4 @@
-/** Label and field selectors. */
+/** Label and field selectors, as immutable predicates on JSON objects. */
 @NullMarked
 package io.kvcluster.kubeapi.select;
 

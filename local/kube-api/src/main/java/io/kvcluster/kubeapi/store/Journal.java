@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The objects on disk: one JSON line for each write, appended and forced before the write is answered, rewritten when most
- * of it is history. A last line that was cut by a crash is dropped, since its write was never answered; any other damage refuses
- * to open. Used by one thread.
+ * Persists objects as one JSON line per write. Each line is synced before the write is acknowledged, and the file is
+ * compacted when it consists mostly of obsolete lines. A last line torn by a crash is dropped, because its write was
+ * never acknowledged. Any other corruption fails the open. Not thread-safe.
  */
 final class Journal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
@@ -37,10 +37,10 @@ final class Journal implements AutoCloseable {
     }
 
     /**
-     * Reads the file into the map, and opens it for appending.
+     * Replays the file into the map and opens it for appending.
      *
-     * @return the journal and the highest revision in it
-     * @throws IOException when the file cannot be read or is damaged before its last line
+     * @return the journal and its highest revision
+     * @throws IOException if the file cannot be read or is corrupt before its last line
      */
     static Opened open(Path file, Map<ObjectKey, ObjectNode> objects) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
@@ -70,7 +70,7 @@ final class Journal implements AutoCloseable {
             }
         }
         if (start < bytes.length) {
-            LOG.warn("{}: dropped an unfinished last line of {} bytes", file, bytes.length - start);
+            LOG.warn("{}: dropped an incomplete last line of {} bytes", file, bytes.length - start);
         }
         return revision;
     }
@@ -83,8 +83,9 @@ final class Journal implements AutoCloseable {
             record = Json.parse(java.util.Arrays.copyOfRange(bytes, start, end));
         } catch (IOException e) {
             throw new IOException(
-                    file + ", line " + line + ": not a record of the object store; the file is damaged. Move it away to"
-                            + " start empty (data directories of the nodes are not in it).",
+                    file + ", line " + line
+                            + ": invalid record; the object journal is corrupt. Move the file away to start with no"
+                            + " objects (it does not contain the data directories of the nodes).",
                     e);
         }
         if (record.has("key")) {
@@ -100,7 +101,7 @@ final class Journal implements AutoCloseable {
         return record.path("revision").asLong();
     }
 
-    /** Adds a line to the next {@link #force}; a null object is a deletion. */
+    /** Buffers a record until the next {@link #force}. A null object records a deletion. */
     void append(long revision, ObjectKey key, @Nullable ObjectNode object) {
         ObjectNode line = Json.object().put("revision", revision);
         line.putArray("key").add(key.resource()).add(key.namespace()).add(key.name());
@@ -111,7 +112,7 @@ final class Journal implements AutoCloseable {
         pending.write('\n');
     }
 
-    /** Writes and forces the appended lines, then rewrites the file when it has grown. */
+    /** Writes and syncs the buffered records, then compacts the file if it has grown too large. */
     void force(Map<ObjectKey, ObjectNode> objects, long revision) throws IOException {
         if (pending.size() == 0) {
             return;

@@ -3,10 +3,10 @@ package io.kvcluster.kubeapi.store;
 import java.util.Comparator;
 
 /**
- * Where an object lies.
+ * Identifies an object in the store.
  *
- * @param resource the collection, such as {@code statefulsets.apps}
- * @param namespace empty for objects without one
+ * @param resource qualified resource name, such as {@code statefulsets.apps}
+ * @param namespace empty for cluster-scoped objects
  */
 public record ObjectKey(String resource, String namespace, String name) implements Comparable<ObjectKey> {
     private static final Comparator<ObjectKey> ORDER = Comparator.comparing(ObjectKey::resource)

@@ -22,9 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All objects of one API server. One thread owns them: every piece of work runs there, one after the other, so reading,
- * checking and writing need no locks. Writes of a batch are forced to disk together, and only then answered and shown to
- * watches.
+ * Stores all objects of one API server. A single thread runs all transactions in sequence, so they need no locks.
+ * Writes use group commit: a batch is synced to disk before its callers return and watches see its changes.
  */
 public final class ObjectStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectStore.class);
@@ -63,21 +62,23 @@ public final class ObjectStore implements AutoCloseable {
         this.owner = Thread.ofPlatform().name("object-store").daemon(true).start(this::loop);
     }
 
-    /** @throws IOException when the file cannot be read, or is damaged */
+    /** @throws IOException if the file cannot be read or is corrupt */
     public static ObjectStore open(Path file) throws IOException {
         return new ObjectStore(file);
     }
 
     /**
-     * Runs the work on the owner's thread and waits for its answer and for its writes to be on disk.
+     * Runs the task on the store thread and returns its result once its writes are durable.
      *
-     * @throws ApiError the refusal of the work, or 503 when the store is closed, broken or overloaded
+     * @throws ApiError if the task throws it, or 503 if the store is closed, has failed or is overloaded
      */
     public <R> R call(Function<Transaction, R> task) {
         CompletableFuture<R> answer = new CompletableFuture<>();
         if (stopping || closed || !waiting.offer(new Work<>(task, answer, new ArrayList<>(1)))) {
             throw ApiError.unavailable(
-                    stopping || closed ? "the API server is stopped" : "too many requests are waiting");
+                    stopping || closed
+                            ? "the API server is stopped"
+                            : "the API server is overloaded: too many queued requests");
         }
         if (closed) {
             waiting.forEach(this::refuse);
@@ -95,7 +96,7 @@ public final class ObjectStore implements AutoCloseable {
         }
     }
 
-    /** Watches a collection from now on, with the objects that are there. */
+    /** Watches a collection, starting with its existing objects. */
     public Watch watchFromNow(String resource) {
         return call(tx -> {
             Watch watch = new Watch(this, resource, tx.list(resource, ""), revision);
@@ -104,7 +105,7 @@ public final class ObjectStore implements AutoCloseable {
         });
     }
 
-    /** Watches every collection from now on, without the objects that are there. */
+    /** Watches all collections, starting with the next change. */
     public Watch watchEverything() {
         return call(tx -> {
             Watch watch = new Watch(this, "", List.of(), revision);
@@ -114,9 +115,9 @@ public final class ObjectStore implements AutoCloseable {
     }
 
     /**
-     * Watches a collection from the change after a revision.
+     * Watches a collection, starting with the first change after a revision.
      *
-     * @throws ApiError 410 when changes since then are no longer known
+     * @throws ApiError 410 if the revision is older than the retained history
      */
     public Watch watchAfter(String resource, long after) {
         return call(tx -> {
@@ -151,7 +152,7 @@ public final class ObjectStore implements AutoCloseable {
         } catch (InterruptedException e) {
             LOG.debug("object store stopped");
         } catch (IOException | RuntimeException e) {
-            LOG.error("the object store cannot write any more and stops", e);
+            LOG.error("stopping the object store after a write failure", e);
         } finally {
             closed = true;
             batch.forEach(this::refuse);
@@ -176,13 +177,13 @@ public final class ObjectStore implements AutoCloseable {
         work.answer().completeExceptionally(ApiError.unavailable("the API server is stopped"));
     }
 
-    /** Stops the owner; every answered write is on disk. */
+    /** Stops the store thread. All acknowledged writes are durable. */
     @Override
     public void close() throws IOException {
         stopping = true;
         try {
             if (!closed) {
-                // Wakes the owner without an interrupt, which would close the file under a write.
+                // Wake the store thread with a no-op. An interrupt would close the file channel during a write.
                 waiting.put(new Work<>(Transaction::revision, new CompletableFuture<>(), new ArrayList<>(1)));
             }
             owner.join();
@@ -192,7 +193,7 @@ public final class ObjectStore implements AutoCloseable {
         journal.close();
     }
 
-    /** The transaction of one piece of work; only ever used on the owner's thread. */
+    /** The transaction of one task. Confined to the store thread. */
     private final class Pass implements Transaction {
         @Override
         public Optional<ObjectNode> get(ObjectKey key) {

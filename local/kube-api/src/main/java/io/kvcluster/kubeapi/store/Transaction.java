@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 
-/** The store as one piece of work sees it, on the store's own thread. Objects from here are not to be changed. */
+/** Access to the store within one task, on the store thread. Returned objects must not be modified. */
 public interface Transaction {
     Optional<ObjectNode> get(ObjectKey key);
 
-    /** All objects of a collection, ordered by namespace and name; an empty namespace means all. */
+    /** Lists a collection, ordered by namespace and name. An empty namespace selects all namespaces. */
     List<ObjectNode> list(String resource, String namespace);
 
     /** The revision of the last write. */
@@ -17,6 +17,6 @@ public interface Transaction {
     /** Writes the object with the next revision as its resourceVersion; returns it as stored. */
     ObjectNode put(ObjectKey key, ObjectNode object);
 
-    /** Removes an object; nothing happens when it is not there. */
+    /** Removes an object if it exists. */
     void delete(ObjectKey key);
 }

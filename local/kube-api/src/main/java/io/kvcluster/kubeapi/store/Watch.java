@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one collection, or of all, from a point on, handed to one reader. A reader that falls behind by more than a bounded
- * number of changes is cut off: it has to list again, as with the real API server.
+ * Delivers the changes of one collection, or of all collections, to one consumer. If the consumer falls too far behind,
+ * the watch ends and the consumer must list again, as with kube-apiserver.
  */
 public final class Watch implements AutoCloseable {
     private static final int MAX_PENDING = 10_000;
@@ -28,7 +28,7 @@ public final class Watch implements AutoCloseable {
         this.revision = revision;
     }
 
-    /** The objects when the watch began; empty for a watch that continues from a known revision. */
+    /** Returns the objects that existed when the watch started; empty if it resumed from a revision. */
     public List<ObjectNode> initial() {
         return initial;
     }
@@ -38,12 +38,14 @@ public final class Watch implements AutoCloseable {
         return revision;
     }
 
-    /** The next change, or null when none came in time. */
+    /** Returns the next change, or null on timeout. */
     public @Nullable WatchEvent poll(long timeout, TimeUnit unit) throws InterruptedException {
         return queue.poll(timeout, unit);
     }
 
-    /** Whether no further change will come: the reader was too slow, the watch was closed, or the store was. */
+    /**
+     * Returns whether no more changes will arrive, because the consumer fell behind or the watch or store was closed.
+     */
     public boolean ended() {
         return cutOff && queue.isEmpty();
     }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One committed write.
  *
- * @param object the object after the write; of a deletion the last state, with the deletion's resourceVersion
- * @param previous the object before, null for an addition
+ * @param object the object after the write; for a deletion, its last state with the deletion's resourceVersion
+ * @param previous the object before the write, or null on create
  */
 public record WatchEvent(
         long revision,

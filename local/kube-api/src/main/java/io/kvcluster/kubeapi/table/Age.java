@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 
-/** Durations as kubectl prints them: two units at most, coarser with age. */
+/** Formats durations as kubectl does: at most two units, with less precision for longer durations. */
 public final class Age {
     private Age() {}
 
-    /** The time since a timestamp; {@code <unknown>} when there is none. */
+    /** Formats the time since a timestamp, or returns {@code <unknown>} if the timestamp is empty. */
     public static String since(String timestamp, Instant now) {
         try {
             return of(Duration.between(OffsetDateTime.parse(timestamp).toInstant(), now));

@@ -7,7 +7,7 @@ import java.util.function.Function;
 
 /** One column of a table. Priority 0 is always shown, 1 with {@code -o wide}. */
 public record Column(String name, String type, String format, String description, int priority, Cell cell) {
-    /** The cell of an object at a time: a text, number or boolean. */
+    /** Computes an object's cell value (string, number or boolean) at the given time. */
     @FunctionalInterface
     public interface Cell {
         Object of(JsonNode object, Instant now);
@@ -33,12 +33,12 @@ public record Column(String name, String type, String format, String description
         return timed(name, (object, now) -> cell.apply(object));
     }
 
-    /** The text of a field. */
+    /** Returns a column that shows a field. */
     public static Column field(String name, String... path) {
         return text(name, object -> Json.text(object, path));
     }
 
-    /** A text that depends on the time. */
+    /** Returns a column whose value depends on the current time. */
     public static Column timed(String name, Cell cell) {
         return new Column(name, "string", "", "", 0, cell);
     }
@@ -47,7 +47,7 @@ public record Column(String name, String type, String format, String description
         return new Column(name, "string", "", "", 1, (object, now) -> cell.apply(object));
     }
 
-    /** The text of a field, {@code <none>} when it is absent. */
+    /** Returns a wide column that shows a field, or {@code <none>} if the field is absent. */
     public static Column wideField(String name, String... path) {
         return wide(name, object -> orNone(Json.text(object, path)));
     }

@@ -18,7 +18,7 @@ final class JsonPath {
 
     private JsonPath() {}
 
-    /** Every value at the path; none when the path leads nowhere or is not understood. */
+    /** Returns all values at the path. The result is empty if nothing matches or the syntax is not supported. */
     static List<JsonNode> find(JsonNode root, String path) {
         List<JsonNode> here = List.of(root);
         Matcher step = STEP.matcher(path);

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The columns that a CustomResourceDefinition gives its kind: {@code additionalPrinterColumns}. */
+/** Builds table columns from a CRD's {@code additionalPrinterColumns}. */
 public final class PrinterColumns {
     private PrinterColumns() {}
 
-    /** The name, then the columns of the definition; without any, the age. */
+    /** Returns the name column followed by the CRD's columns, or by the age column if the CRD defines none. */
     public static List<Column> of(JsonNode definitions) {
         List<Column> columns = new ArrayList<>(List.of(Column.NAME));
         if (definitions.isEmpty()) {

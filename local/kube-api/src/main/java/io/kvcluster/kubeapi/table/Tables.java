@@ -7,7 +7,7 @@ import io.kvcluster.kubeapi.json.Json;
 import java.time.Instant;
 import java.util.List;
 
-/** Makes {@code meta.k8s.io/v1 Table} answers, as kubectl asks for. */
+/** Builds {@code meta.k8s.io/v1} Table responses for kubectl. */
 public final class Tables {
     /** The part of the object that each row carries. */
     public enum Include {

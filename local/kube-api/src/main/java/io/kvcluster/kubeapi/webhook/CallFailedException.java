@@ -1,6 +1,6 @@
 package io.kvcluster.kubeapi.webhook;
 
-/** A webhook gave no valid answer; its failure policy decides about the write. */
+/** A webhook call produced no valid response. The webhook's failure policy decides whether the write proceeds. */
 final class CallFailedException extends Exception {
     private static final long serialVersionUID = 1L;
 

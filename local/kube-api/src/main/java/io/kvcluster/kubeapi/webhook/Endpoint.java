@@ -24,14 +24,14 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The address of a webhook and the authorities for its certificate. Thread-safe; the connection stays open between calls. */
+/** HTTPS client for one webhook URL and its CA bundle. Thread-safe; the connection is reused between calls. */
 final class Endpoint {
     private final String url;
     private final String authorities;
     private final Duration timeout;
     private @Nullable HttpClient client;
 
-    /** @param authorities PEM certificates in Base64; without any, those that the JDK trusts */
+    /** @param authorities Base64-encoded PEM certificates; if empty, the JDK's default trust store is used */
     Endpoint(String url, String authorities, Duration timeout) {
         this.url = url + "?timeout=" + timeout.toSeconds() + "s";
         this.authorities = authorities;
@@ -52,7 +52,8 @@ final class Endpoint {
             }
             return Json.parse(response.body());
         } catch (JsonProcessingException e) {
-            throw new CallFailedException("failed to call webhook: its answer is no JSON: " + e.getOriginalMessage());
+            throw new CallFailedException(
+                    "failed to call webhook: the response is not valid JSON: " + e.getOriginalMessage());
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new CallFailedException("failed to call webhook: Post \"" + url + "\": " + describe(e));
         } catch (InterruptedException e) {

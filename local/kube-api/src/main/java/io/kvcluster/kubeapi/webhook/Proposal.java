@@ -7,11 +7,11 @@ import io.kvcluster.kubeapi.kind.ResourceKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object that a request is about to store.
+ * A pending write that is submitted to admission webhooks.
  *
- * @param subresource empty for the object itself
- * @param namespace the object's namespace with its labels; a missing node for kinds without one
- * @param old the object as it is stored, or null for a new one
+ * @param subresource empty for the main resource
+ * @param namespace the Namespace object, for label matching; a missing node for cluster-scoped kinds
+ * @param old the stored object, or null on create
  */
 public record Proposal(
         ResourceKind kind,
@@ -29,7 +29,7 @@ public record Proposal(
         return new Proposal(kind, subresource, namespace, changed, old, dryRun);
     }
 
-    /** As an AdmissionReview. This API server knows no users, so it names none. */
+    /** Builds the AdmissionReview. This API server has no authentication, so {@code userInfo} is empty. */
     ObjectNode toReview(String uid) {
         ObjectNode review = Json.object().put("kind", "AdmissionReview").put("apiVersion", Webhook.REVIEW_VERSION);
         ObjectNode request = review.putObject("request").put("uid", uid);

@@ -30,7 +30,7 @@ record Rule(JsonNode rule) {
         return StreamSupport.stream(rule.path(field).spliterator(), false).map(JsonNode::asText);
     }
 
-    /** {@code pods} and {@code *} mean objects only; a subresource is named after a slash. */
+    /** {@code pods} and {@code *} match only the main resource. A subresource follows a slash. */
     private static boolean covers(String pattern, String plural, String subresource) {
         String[] sides = pattern.split("/", 2);
         String below = sides.length > 1 ? sides[1] : "";

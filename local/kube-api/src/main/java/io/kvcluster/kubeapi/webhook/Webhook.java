@@ -53,9 +53,9 @@ final class Webhook {
     }
 
     /**
-     * The object after this webhook. Waits for the answer.
+     * Calls the webhook, waits for its response and returns the mutated object.
      *
-     * @throws ApiError when the webhook denies the request, or cannot be asked and its failure policy is Fail
+     * @throws ApiError if the webhook denies the request, or the call fails and the failure policy is Fail
      */
     ObjectNode review(Proposal proposal, String uid, Consumer<String> warnings) {
         try {
@@ -108,14 +108,14 @@ final class Webhook {
         }
     }
 
-    /** A patch that does not fit the object fails the request under either failure policy. */
+    /** A patch that cannot be applied fails the request under either failure policy. */
     private static ObjectNode patched(Proposal proposal, JsonNode patch) {
         ApiError.About about = proposal.kind().about(Json.text(proposal.object(), "metadata", "name"));
         try {
             if (JsonPatches.apply(proposal.object(), patch, about) instanceof ObjectNode object) {
                 return object;
             }
-            throw ApiError.badRequest("the patch of a webhook leaves no object");
+            throw ApiError.badRequest("the result of the webhook's patch is not a JSON object");
         } catch (ApiError e) {
             throw ApiError.internal(String.valueOf(e.getMessage()));
         }

@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** All webhooks in the order of their calls. Immutable: a changed configuration makes new ones. */
+/** All webhooks in call order. Immutable: a configuration change creates a new instance. */
 public final class Webhooks {
-    /** The group of the configurations. No webhook sees these: a failing one could never be removed. */
+    /**
+     * API group of webhook configurations. Writes to it bypass webhooks; otherwise a failing webhook could never be
+     * removed.
+     */
     private static final String OWN_GROUP = "admissionregistration.k8s.io";
 
     private final List<Webhook> all;
@@ -29,16 +32,17 @@ public final class Webhooks {
         return new Webhooks(all);
     }
 
-    /** Whether any webhook is configured for such writes. */
+    /** Returns whether any webhook has a rule for this kind and subresource. */
     public boolean concern(ResourceKind kind, String subresource) {
         return !kind.group().equals(OWN_GROUP) && all.stream().anyMatch(webhook -> webhook.concerns(kind, subresource));
     }
 
     /**
-     * The object after all webhooks; each gets the result of the one before. Waits for their answers.
+     * Calls the matching webhooks in order, passing each the result of the previous one, and returns the final object.
+     * Blocks.
      *
-     * @param uids a new uid for each call
-     * @throws ApiError when one refuses the request, or cannot be called
+     * @param uids supplies a new UID for each call
+     * @throws ApiError if a webhook denies the request or a required call fails
      */
     public ObjectNode review(Proposal proposal, Supplier<String> uids, Consumer<String> warnings) {
         Proposal now = proposal;

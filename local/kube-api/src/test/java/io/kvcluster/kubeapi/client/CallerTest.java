@@ -42,10 +42,10 @@ class CallerTest {
         try (TestApi api = TestApi.start(folder)) {
             assertThat(send(api, "GET /api/v1/pods", host(api), "Origin: http://evil.example"))
                     .startsWith("HTTP/1.1 403")
-                    .contains("does not answer to pages in a browser");
+                    .contains("cross-origin requests from a browser are not allowed");
             assertThat(send(api, "GET /api/v1/pods", "Host: evil.example"))
                     .startsWith("HTTP/1.1 403")
-                    .contains("answers only to localhost and 127.0.0.1");
+                    .contains("the Host header must be localhost or 127.0.0.1");
         }
     }
 

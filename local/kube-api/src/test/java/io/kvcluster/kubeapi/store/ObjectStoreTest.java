@@ -80,7 +80,7 @@ class ObjectStoreTest {
         assertThatThrownBy(() -> ObjectStore.open(file()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("line 2")
-                .hasMessageContaining("damaged");
+                .hasMessageContaining("the object journal is corrupt");
     }
 
     @Test
