@@ -3,9 +3,11 @@ package io.kvcluster.local;
 import io.kvcluster.local.OperatorCost.Sample;
 import java.awt.Color;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import org.knowm.xchart.VectorGraphicsEncoder;
 import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
@@ -14,13 +16,39 @@ import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.XYSeries;
 import org.knowm.xchart.style.Styler;
 
-/** The figures of {@link OperatorCost} as a table and a plot. */
+/** Formats the results of {@link OperatorCost} as Markdown and as a plot. */
 final class CostReport {
     private CostReport() {}
 
+    /** Describes the command and the hardware that produced the table. */
+    static String setup(List<Integer> counts, int seconds, int warmUpSeconds) throws IOException {
+        return String.format(
+                Locale.ROOT,
+                """
+                - Command: `make bench-operator OPERATOR_COST="%d %d %s"`
+                - Hardware: %s, %d cores
+                - Method: %d s of warm-up before the first measurement, then %d s measured per cluster count
+                """,
+                seconds,
+                warmUpSeconds,
+                counts.stream().map(String::valueOf).collect(Collectors.joining(" ")),
+                cpuModel(),
+                Runtime.getRuntime().availableProcessors(),
+                warmUpSeconds,
+                seconds);
+    }
+
+    private static String cpuModel() throws IOException {
+        return Files.readAllLines(Path.of("/proc/cpuinfo")).stream()
+                .filter(line -> line.startsWith("model name"))
+                .map(line -> line.substring(line.indexOf(':') + 1).strip())
+                .findFirst()
+                .orElse("unknown CPU model (" + System.getProperty("os.arch") + ")");
+    }
+
     static String table(List<Sample> samples) {
         StringBuilder table = new StringBuilder("""
-                | clusters | CPU a minute | CPU a cluster and minute | API calls a minute | reads | watches | writes | passes a minute | a pass | RSS |
+                | Clusters | CPU time/min (share of one core) | CPU time/min per cluster | API requests/min | Reads/min | New watches/min | Writes/min | Reconciliations/min | Mean reconciliation time | RSS |
                 |---|---|---|---|---|---|---|---|---|---|
                 """);
         samples.forEach(sample -> table.append(row(sample)).append('\n'));
@@ -30,7 +58,7 @@ final class CostReport {
     static String row(Sample sample) {
         return String.format(
                 Locale.ROOT,
-                "| %d | %.0f ms (%.2f %%) | %.1f ms | %.1f | %.1f | %.1f | %.1f | %.0f | %.2f ms | %d MiB |",
+                "| %d | %.0f ms (%.2f%%) | %.1f ms | %.1f | %.1f | %.1f | %.1f | %.0f | %.2f ms | %d MiB |",
                 sample.clusters(),
                 sample.cpuMillisInAMinute(),
                 sample.cpuMillisInAMinute() / 600,
@@ -44,16 +72,16 @@ final class CostReport {
                 sample.residentBytes() >> 20);
     }
 
-    /** @param file without its ending, which is .svg */
+    /** @param file output path without the .svg extension */
     static void plot(List<Sample> samples, Path file) throws IOException {
         XYChart chart = new XYChartBuilder()
                 .width(760)
                 .height(420)
-                .title("An operator with settled clusters of three pods")
-                .xAxisTitle("clusters")
-                .yAxisTitle("CPU a minute, milliseconds")
+                .title("Steady-state operator cost (three pods per cluster)")
+                .xAxisTitle("Clusters")
+                .yAxisTitle("CPU time per minute (ms)")
                 .build();
-        chart.setYAxisGroupTitle(1, "API calls a minute");
+        chart.setYAxisGroupTitle(1, "API requests per minute");
         chart.getStyler()
                 .setXAxisLogarithmic(true)
                 .setLegendPosition(Styler.LegendPosition.InsideNW)
@@ -64,7 +92,7 @@ final class CostReport {
         line(chart, "CPU", clusters, samples.stream().mapToDouble(Sample::cpuMillisInAMinute), 0, new Color(0x2ca02c));
         line(
                 chart,
-                "API calls",
+                "API requests",
                 clusters,
                 samples.stream().mapToDouble(Sample::callsInAMinute),
                 1,

@@ -17,10 +17,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Measures an operator with settled clusters: CPU of its process, requests to the API server, passes and memory, each in a minute. The
- * operator is a separate process with the settings of its image; API server and nodes are in this one.
+ * Measures the operator's steady-state cost per minute: CPU time, API requests and reconciliations, plus resident
+ * memory. The operator runs in a separate process with the JVM settings of its image. The API server and the fake nodes
+ * run in this process.
  *
- * <p>Arguments: folder of the plot, seconds measured for each number of clusters, seconds of warm-up, numbers of clusters.
+ * <p>Arguments: plot path without extension, measured seconds per cluster count, warm-up seconds, cluster counts.
  */
 final class OperatorCost {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -31,7 +32,7 @@ final class OperatorCost {
     private final URI metrics;
     private final HttpClient http = HttpClient.newHttpClient();
 
-    /** @param cpuMillis of the operator */
+    /** @param cpuMillis CPU time of the operator process */
     record Sample(
             int clusters,
             double seconds,
@@ -87,7 +88,7 @@ final class OperatorCost {
         }
     }
 
-    /** As docker/operator-entrypoint.sh does, in a container of 384 MiB. */
+    /** Starts the operator with the flags that docker/operator-entrypoint.sh uses in a 384 MiB container. */
     private static Process start(FakeFleet fleet, Path folder, int port) throws IOException {
         Path kubeconfig = folder.resolve("kubeconfig");
         Kubeconfig.write(kubeconfig, fleet.url());
@@ -105,8 +106,7 @@ final class OperatorCost {
                 .putAll(Map.of(
                         "KUBECONFIG", kubeconfig.toString(),
                         "KV_NODE_IMAGE", "node:1",
-                        "KV_LEADER_ELECTION",
-                                "false", // the embedded API server does not tell of rights, which election asks first
+                        "KV_LEADER_ELECTION", "false", // Lease renewals are excluded from the measurement.
                         "KV_HTTP_ADDRESS", "127.0.0.1",
                         "KV_HTTP_PORT", String.valueOf(port)));
         return builder.redirectErrorStream(true)
@@ -133,11 +133,12 @@ final class OperatorCost {
             samples.add(sample);
         }
         System.out.println();
+        System.out.println(CostReport.setup(counts, seconds, warmUp));
         System.out.print(CostReport.table(samples));
         CostReport.plot(samples, plot);
     }
 
-    /** Nothing is written any more. */
+    /** Waits until the API server receives no more writes. */
     private void calm() throws InterruptedException {
         long before;
         do {
@@ -172,7 +173,7 @@ final class OperatorCost {
                 return 1024 * Long.parseLong(line.replaceAll("[^0-9]", ""));
             }
         }
-        throw new IOException("the operator has no VmRSS");
+        throw new IOException("VmRSS is missing from /proc/" + operator.pid() + "/status");
     }
 
     private double metric(String name) throws Exception {
@@ -188,8 +189,8 @@ final class OperatorCost {
         long begun = System.nanoTime();
         while (!holds.getAsBoolean()) {
             if (!operator.isAlive() || since(begun) > PATIENCE.toSeconds()) {
-                throw new IllegalStateException("it never came to pass that " + what
-                        + (operator.isAlive() ? "" : ": the operator ended with " + operator.exitValue()));
+                throw new IllegalStateException("stopped waiting until " + what
+                        + (operator.isAlive() ? "" : ": the operator exited with code " + operator.exitValue()));
             }
             Thread.sleep(100);
         }
