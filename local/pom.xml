@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>local</artifactId>
-  <description>One-machine mode: controllers, a kubelet that runs pods as processes, the operator, the command line.</description>
+  <description>One-machine mode (kv local): Kubernetes controllers, a kubelet that runs pods as processes, and an in-process operator.</description>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>kube-api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>operator</artifactId><version>${project.version}</version></dependency>

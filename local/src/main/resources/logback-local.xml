@@ -1,5 +1,5 @@
 <configuration>
-  <!-- kv local: people read the console, so the log goes to the folder of the cluster (property kvcluster.local.log). -->
+  <!-- The terminal is reserved for command output, so the log goes to the state directory (property kvcluster.local.log). -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="file" class="ch.qos.logback.core.rolling.RollingFileAppender">
     <file>${kvcluster.local.log:-/dev/null}</file>

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
-/** Makes the objects of an empty cluster: namespaces, nodes, a storage class, the KvCluster kind. */
+/** Creates the initial objects of a cluster: namespaces, Kubernetes nodes, a storage class and the KvCluster CRD. */
 final class Bootstrap {
     private static final String DEFINITION = "/io/kvcluster/crd/kvclusters.kvcluster.io-v1.yml";
     private static final WriteOptions OPTIONS =
@@ -49,7 +49,7 @@ final class Bootstrap {
     private static ObjectNode definition() throws IOException {
         try (InputStream in = Bootstrap.class.getResourceAsStream(DEFINITION)) {
             if (in == null) {
-                throw new IOException("the class path has no " + DEFINITION);
+                throw new IOException("the KvCluster CRD is missing from the class path: " + DEFINITION);
             }
             return Json.parseYamlDocuments(new String(in.readAllBytes(), StandardCharsets.UTF_8))
                     .getFirst();
@@ -75,7 +75,7 @@ final class Bootstrap {
                 .put("type", "Ready")
                 .put("status", "True")
                 .put("reason", "KubeletReady")
-                .put("message", "pods run as processes of this machine")
+                .put("message", "pods run as local processes")
                 .put("lastTransitionTime", now.toString())
                 .put("lastHeartbeatTime", now.toString());
         status.putArray("addresses").addObject().put("type", "InternalIP").put("address", "127.0.0.1");

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A program of a built checkout or of an unpacked archive: its jar, its libraries and its start cache. */
+/** The JAR, libraries and AOT cache of a module, in a built checkout or an unpacked release archive. */
 record BuiltProgram(Path jar, Path libraries, Path startCache) {
 
-    /** @throws LocalException when it is not built */
+    /** @throws LocalException if the module has not been built */
     static BuiltProgram of(Path home, String module) {
         Path archived = home.resolve("lib").resolve(module);
         Path target = (Files.isDirectory(archived)
@@ -31,16 +31,17 @@ record BuiltProgram(Path jar, Path libraries, Path startCache) {
     }
 
     /**
-     * The flag of the JVM that names the start cache; empty when there is none. The first call for each build makes the cache, which takes some 20 s.
+     * Returns the JVM flag that selects the AOT cache, or empty if no cache is available. The first call after each
+     * build creates the cache, which takes 20 to 30 seconds.
      *
-     * @param first called before that
+     * @param first called before the cache is created
      */
     Optional<String> startFlag(Runnable first, StartCache.Rehearsal rehearsal) {
         try (Stream<Path> files = Files.list(libraries)) {
             if (!StartCache.isFresh(
                     startCache, Stream.concat(Stream.of(jar), files).toList())) {
                 if (!Files.isWritable(jar.toAbsolutePath().getParent())) {
-                    return Optional.empty(); // installed by somebody else: it starts slowly
+                    return Optional.empty(); // Read-only installation: run without a cache.
                 }
                 first.run();
                 if (!StartCache.make(startCache, rehearsal)) {
@@ -48,7 +49,7 @@ record BuiltProgram(Path jar, Path libraries, Path startCache) {
                 }
             }
         } catch (IOException e) {
-            throw new LocalException("the program cannot be read: " + e, e);
+            throw new LocalException("cannot read the program files in " + jar.getParent() + ": " + e, e);
         }
         return Optional.of("-XX:AOTCache=" + startCache);
     }

@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.random.RandomGenerator;
 
-/** The API server with its store and its controllers: they start and stop together. */
+/** The API server, its object store and the controllers, which start and stop together. */
 record ControlPlane(ObjectStore store, Resources resources, ApiServer server, Controllers controllers)
         implements AutoCloseable {
 
-    /** @throws IOException when the port is taken or the store cannot be read */
+    /** @throws IOException if the port is in use or the object store cannot be read */
     static ControlPlane start(Path folder, int port, PodLogs logs, Clock clock) throws IOException {
         ObjectStore store = ObjectStore.open(folder.resolve("objects.journal"));
         try {

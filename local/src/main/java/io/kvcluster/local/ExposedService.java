@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Service whose pods are reached through ports of localhost. The Service is kept as it was last read, and readiness comes
- * from the kubelet, so that forwarding goes on while the API server is away.
+ * Resolves the Service behind the forwarded localhost ports to pod addresses. The Service is cached and readiness comes
+ * from the kubelet, so forwarding continues while the API server is down.
  */
 final class ExposedService {
     private final Kubelet kubelet;
@@ -27,7 +27,7 @@ final class ExposedService {
         service = newest;
     }
 
-    /** Addresses of the ready pods at the Service's port. */
+    /** Returns the target addresses of the ready pods for the given Service port. */
     List<InetSocketAddress> targets(int port) {
         ObjectNode exposed = service;
         List<InetSocketAddress> targets = new ArrayList<>();

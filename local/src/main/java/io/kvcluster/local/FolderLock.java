@@ -8,9 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** One folder, one running local cluster: a lock that the system releases when its process ends. */
+/**
+ * Ensures that only one local cluster uses a state directory. The operating system releases the lock when the process
+ * exits.
+ */
 record FolderLock(FileChannel channel) implements AutoCloseable {
-    /** @throws LocalException when another process, or this one, runs the cluster of this folder */
+    /** @throws LocalException if this or another process already holds the lock */
     static FolderLock take(Path folder) throws IOException {
         Files.createDirectories(folder);
         FileChannel channel =
@@ -21,11 +24,11 @@ record FolderLock(FileChannel channel) implements AutoCloseable {
                 return new FolderLock(channel);
             }
         } catch (OverlappingFileLockException e) {
-            // this process holds it: said below
+            // This process holds the lock; the exception below reports it.
         }
         channel.close();
         throw new LocalException("a local cluster is already running in " + folder
-                + ". Stop it with \"kv local down\", or choose another folder with --dir DIR.");
+                + ". Stop it with \"kv local down\", or choose another state directory with --dir DIR.");
     }
 
     @Override

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Writes the file that makes kubectl find the local API server. */
+/** Writes a kubeconfig file for the embedded API server. */
 final class Kubeconfig {
     private Kubeconfig() {}
 

@@ -26,9 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Kubernetes of one machine: API server and controllers, a kubelet that runs pods as processes, and the operator. Each of
- * the three can be stopped and started alone. State is in a folder; a cluster that is started there again finds its
- * objects and data. For use by one thread, but for the queries.
+ * A Kubernetes cluster on one machine: an API server with controllers, a kubelet that runs pods as processes, and the
+ * operator. The API server and the operator can be stopped and started independently.
+ *
+ * <p>Objects and data persist in the state directory across restarts. Query methods are thread-safe; call all other
+ * methods from one thread.
  */
 public final class LocalCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
@@ -80,25 +82,27 @@ public final class LocalCluster implements AutoCloseable {
         try {
             return Forwarder.start(port, () -> exposure.targets(servicePort));
         } catch (IOException e) {
-            throw busy(what + " of the cluster", port, option, e);
+            throw busy(what + " requests", port, option, e);
         }
     }
 
     private static LocalException busy(String what, int port, String option, IOException cause) {
         if (!(cause instanceof BindException)) {
-            return new LocalException("port " + port + " (" + what + "): " + cause.getMessage(), cause);
+            return new LocalException(
+                    "cannot listen on port " + port + " (" + what + "): " + cause.getMessage(), cause);
         }
         return new LocalException(
-                "port " + port + " on localhost, for " + what + ", is in use by another program. Stop that program, or"
-                        + " choose another port with " + option + " PORT (0 takes any free one).",
+                "port " + port + " on localhost (for " + what
+                        + ") is already in use. Stop the program that uses it, or choose another port with "
+                        + option + " PORT (0 selects a free port).",
                 cause);
     }
 
     /**
-     * Starts everything and returns when the API server answers.
+     * Starts all components and returns once the API server accepts requests.
      *
-     * @throws LocalException when a port is taken or the folder is in use; nothing is left running then
-     * @throws IOException when the folder cannot be used
+     * @throws LocalException if a port or the state directory is in use; nothing is left running
+     * @throws IOException if the state directory cannot be read or written
      */
     public static LocalCluster start(LocalConfig config) throws Exception {
         LocalCluster cluster = new LocalCluster(config);
@@ -112,7 +116,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Starts the API server and its controllers, with all objects as they were. */
+    /** Starts the API server and its controllers with the stored objects. */
     public void startApi() throws IOException {
         if (api != null) {
             return;
@@ -130,7 +134,7 @@ public final class LocalCluster implements AutoCloseable {
         Kubeconfig.write(kubeconfig(), started.server().url());
     }
 
-    /** Stops the API server and its controllers. Pods run on. */
+    /** Stops the API server and its controllers. Pods keep running. */
     public void stopApi() throws IOException {
         ControlPlane running = api;
         api = null;
@@ -161,7 +165,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** A new client of the API server, in namespace {@code default}; the caller closes it. */
+    /** Returns a new Kubernetes client for namespace {@code default}. The caller must close it. */
     public KubernetesClient client() {
         return new KubernetesClientBuilder()
                 .withHttpClientFactory(new JdkHttpClientFactory())
@@ -177,22 +181,26 @@ public final class LocalCluster implements AutoCloseable {
         return "http://127.0.0.1:" + apiPort;
     }
 
-    /** A file for {@code KUBECONFIG}. */
+    /** Returns the path of the kubeconfig file. */
     public Path kubeconfig() {
         return config.folder().resolve("kubeconfig");
     }
 
-    /** Where the exposed Service's HTTP port is reached on localhost. */
+    /** Returns the localhost port that forwards to the HTTP port of the exposed Service. */
     public int httpPort() {
         return http.port();
     }
 
-    /** Where the exposed Service's gRPC port is reached on localhost. */
+    /** Returns the localhost port that forwards to the gRPC port of the exposed Service. */
     public int grpcPort() {
         return grpc.port();
     }
 
-    /** The objects, without HTTP. @throws LocalException while the API server is stopped */
+    /**
+     * Returns in-process access to the API objects, bypassing HTTP.
+     *
+     * @throws LocalException if the API server is stopped
+     */
     public Resources resources() {
         ControlPlane running = api;
         if (running == null) {
@@ -201,60 +209,63 @@ public final class LocalCluster implements AutoCloseable {
         return running.resources();
     }
 
-    /** Makes the HTTP and gRPC ports of localhost lead to the ready pods behind this Service. */
+    /** Forwards the localhost HTTP and gRPC ports to the ready pods of this Service. */
     public void expose(String namespace, String service) {
         ObjectNode found = resources().get(BuiltInKinds.SERVICE, namespace, service);
         exposure.expose(found);
     }
 
-    /** All pods whose processes live. */
+    /** Returns the pods that have a running process. */
     public List<RunningPod> pods() {
         return kubelet.pods();
     }
 
-    /** The running pod of a name in namespace {@code default}. */
+    /** Returns the running pod with this name in namespace {@code default}. */
     public Optional<RunningPod> pod(String name) {
         return kubelet.pods().stream()
                 .filter(pod -> pod.namespace().equals("default") && pod.name().equals(name))
                 .findFirst();
     }
 
-    /** The loopback address of a running pod. */
+    /** Returns the loopback address of a running pod. */
     public String podIp(String name) {
         return required(name).address();
     }
 
-    /** Kills a pod's process as the kernel does when memory runs out. The kubelet starts it again. */
+    /** Kills a pod's process with SIGKILL, as the OOM killer would. The kubelet restarts it. */
     public void kill9(String name) {
         required(name).process().toHandle().destroyForcibly();
     }
 
-    /** Takes the machine under a running pod away: its process ends and is not started again before {@link #switchOn}. Its disk stays. */
+    /**
+     * Simulates a power failure of the pod's machine. The process is killed and is not restarted until {@link
+     * #switchOn}. Its volumes are kept.
+     */
     public void switchOff(String name) {
         kubelet.switchOff(required(name));
     }
 
-    /** The machine is back; the pod starts on its disk. */
+    /** Ends a simulated power failure. The pod restarts with its existing volumes. */
     public void switchOn(String name) {
         kubelet.switchOn("default", name);
     }
 
-    /** Freezes a pod's process. */
+    /** Suspends a pod's process with SIGSTOP. */
     public void pause(String name) {
         kubelet.pause(required(name));
     }
 
-    /** Lets a frozen process go on. */
+    /** Resumes a suspended process with SIGCONT. */
     public void resume(String name) {
         kubelet.resume(required(name));
     }
 
     /**
-     * Injects exactly these faults into a running pod, in place of its present ones; an empty map heals it. Returns when they are in
-     * force. They outlast a restart of the pod.
+     * Replaces the faults injected into a running pod and waits until the pod has applied them. An empty map clears all
+     * faults. Faults persist across pod restarts.
      *
-     * @param faults names and values as in the node's fault file (ADR 13)
-     * @throws IllegalStateException when this cluster is not for experiments, or the pod does not take them over in time
+     * @param faults names and values in the format of the node's fault file (ADR 13)
+     * @throws IllegalStateException if fault injection is disabled, or the pod does not apply the faults in time
      */
     public void injectFaults(String name, Map<String, String> faults) {
         kubelet.faults().inject(required(name), faults);
@@ -262,11 +273,15 @@ public final class LocalCluster implements AutoCloseable {
 
     private RunningPod required(String name) {
         return pod(name)
-                .orElseThrow(() -> new LocalException("no pod \"" + name + "\" runs in namespace default; running: "
-                        + kubelet.pods().stream().map(RunningPod::name).toList()));
+                .orElseThrow(() ->
+                        new LocalException("pod \"" + name + "\" is not running in namespace default; running pods: "
+                                + kubelet.pods().stream().map(RunningPod::name).toList()));
     }
 
-    /** Stops the operator, then the pods (SIGTERM, later SIGKILL), then the API server. Safe to call twice. */
+    /**
+     * Stops the operator, then the pods (SIGTERM, then SIGKILL after the grace period), then the API server.
+     * Idempotent.
+     */
     @Override
     public void close() throws Exception {
         if (closed) {
@@ -290,7 +305,7 @@ public final class LocalCluster implements AutoCloseable {
             try {
                 parts.pop().close();
             } catch (IOException e) {
-                LOG.warn("stopping: {}", e.getMessage());
+                LOG.warn("error during shutdown: {}", e.getMessage());
             }
         }
     }

@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The parts of a local cluster.
+ * Configuration of a local cluster.
  *
- * @param folder where it keeps everything; made when absent
- * @param ports 0 in any of them takes a free one
- * @param zones one node is made for each
- * @param java the program that runs pods
- * @param images the program for each container image
- * @param shutdownGrace how long pods may take to end when the cluster is closed
- * @param experiments faults can be injected into pods, see {@link LocalCluster#injectFaults}; never with data that matters
+ * @param folder state directory, created if missing
+ * @param ports localhost ports; 0 selects a free port
+ * @param zones zone names; each zone gets one Kubernetes node
+ * @param java the {@code java} executable that runs pods
+ * @param images the Java program to run for each container image
+ * @param shutdownGrace time that pods have to exit when the cluster is closed
+ * @param experiments enables {@link LocalCluster#injectFaults}; never use it with data that you need
  */
 public record LocalConfig(
         Path folder,
@@ -25,7 +25,7 @@ public record LocalConfig(
         OperatorProcess operator,
         Duration shutdownGrace,
         boolean experiments) {
-    /** Ports on the loopback address: of the API server, and of the exposed Service. */
+    /** Loopback ports of the API server and of the exposed Service. */
     public record Ports(int api, int http, int grpc) {
         public static final Ports FREE = new Ports(0, 0, 0);
         public static final Ports DEFAULT = new Ports(16443, 8080, 50051);
@@ -38,7 +38,8 @@ public record LocalConfig(
 
         private static void check(String name, int port) {
             if (port < 0 || port > 65535) {
-                throw new IllegalArgumentException(name + " port " + port + ": must be 0 (any free one) to 65535");
+                throw new IllegalArgumentException(
+                        name + " port " + port + " is invalid: must be between 0 and 65535 (0 selects a free port)");
             }
         }
     }
@@ -51,11 +52,11 @@ public record LocalConfig(
         zones = List.copyOf(zones);
         images = List.copyOf(images);
         if (zones.isEmpty()) {
-            throw new IllegalArgumentException("zones: at least one is needed");
+            throw new IllegalArgumentException("zones must not be empty");
         }
     }
 
-    /** The defaults with the JVM that runs now. */
+    /** Returns the default configuration, which runs pods with the current JVM's {@code java} executable. */
     public static LocalConfig of(Path folder, Ports ports, List<ImageCommand> images, OperatorProcess operator) {
         return new LocalConfig(
                 folder,
@@ -68,7 +69,7 @@ public record LocalConfig(
                 false);
     }
 
-    /** The same, with pods into which faults can be injected. */
+    /** Returns a copy with fault injection enabled. */
     public LocalConfig forExperiments() {
         return new LocalConfig(folder, ports, zones, java, images, operator, shutdownGrace, true);
     }

@@ -1,6 +1,6 @@
 package io.kvcluster.local;
 
-/** The local cluster cannot do a request. The message is for the user, and says how to go on. */
+/** A local cluster operation failed. The message is shown to the user and should include the fix. */
 public final class LocalException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

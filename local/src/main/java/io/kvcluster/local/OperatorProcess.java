@@ -2,16 +2,16 @@ package io.kvcluster.local;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 
-/** Starts the operator in this process; tests may start another one, or none. */
+/** Starts the operator in this process. Tests can substitute another implementation or {@link #NONE}. */
 @FunctionalInterface
 public interface OperatorProcess {
-    /** A cluster without an operator. */
+    /** Starts no operator. */
     OperatorProcess NONE = client -> () -> {};
 
     /**
-     * Starts the operator; closing the result stops it.
+     * Starts the operator. Closing the result stops it.
      *
-     * @param client of the local API server; the caller closes it after the operator
+     * @param client client of the embedded API server; the caller closes it after the operator
      */
     AutoCloseable start(KubernetesClient client) throws Exception;
 }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Makes the start cache of the operator: in its rehearsal the operator makes the pods of one KvCluster, with an API server made for that. The
- * successor of a killed operator works sooner with it. The build of the operator's image runs this class.
+ * Creates the operator's AOT cache, which shortens recovery after an operator crash. In the training run, the operator
+ * creates the pods of one KvCluster on a temporary API server. The operator image build runs this class.
  */
 public final class OperatorStart {
     private static final String MAIN = "io.kvcluster.operator.OperatorMain";
@@ -26,17 +26,18 @@ public final class OperatorStart {
 
     private OperatorStart() {}
 
-    /** Arguments: the operator's class path, and the cache to make. Exit code 1 when it was not made. */
+    /** Takes two arguments: the operator's class path and the cache file to create. Exits with code 1 on failure. */
     public static void main(String[] arguments) {
         boolean made = StartCache.make(Path.of(arguments[1]), (java, folder) -> rehearse(arguments[0], java, folder));
         System.exit(made ? 0 : 1);
     }
 
     /**
-     * The program of a built checkout. The first call for each build makes its start cache, which takes some 20 s.
+     * Returns the {@code java} arguments that run the operator from a built checkout. The first call after each build
+     * creates the AOT cache, which takes about 20 seconds.
      *
-     * @return flags of the JVM, class path and main class
-     * @throws LocalException when the program is not there
+     * @return JVM flags, class path and main class
+     * @throws LocalException if the operator has not been built
      */
     public static List<String> ofCheckout(Path root) {
         BuiltProgram built = BuiltProgram.of(root, "operator");
@@ -47,7 +48,7 @@ public final class OperatorStart {
 
     private static boolean rehearse(String classPath, List<String> java, Path folder) throws Exception {
         Path output = folder.resolve(StartCache.OUTPUT);
-        // no image stands for a program here: pods are made, and wait
+        // No images are configured, so pods are created but stay Pending.
         LocalConfig config =
                 LocalConfig.of(folder.resolve("cluster"), LocalConfig.Ports.FREE, List.of(), OperatorProcess.NONE);
         try (LocalCluster cluster = LocalCluster.start(config)) {
@@ -63,7 +64,7 @@ public final class OperatorStart {
                             new WriteOptions(false, "rehearsal", false, WriteOptions.UnknownFields.STRICT));
             Process operator = start(classPath, java, cluster.kubeconfig(), output);
             boolean works = makesPods(cluster, operator);
-            operator.toHandle().destroy(); // in order: the JVM writes the cache as it ends
+            operator.toHandle().destroy(); // Graceful shutdown: the JVM writes the cache on exit.
             boolean ended = operator.waitFor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
             operator.destroyForcibly();
             return works && ended;

@@ -14,38 +14,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The JVM's AOT cache of a program (JEP 483, 514 and 515): its classes, loaded and linked, and the profiles of their hot methods, from a
- * rehearsal of the program. It halves the time and the CPU of a start, which counts most where several programs start at once. Without
- * it, or when the JVM refuses it, programs start slowly.
+ * Creates a program's AOT cache (JEP 483, 514 and 515) from a training run. The cache holds loaded and linked classes
+ * and method profiles. It halves startup time and startup CPU time, which matters most when several JVMs start
+ * together. If the cache is missing or the JVM rejects it, the program still starts, but more slowly.
  */
 final class StartCache {
     private static final Logger LOG = LoggerFactory.getLogger(StartCache.class);
     private static final int PATIENCE_SECONDS = 180;
-    /** File with the output of the program, in the folder of its rehearsal. */
+    /** Name of the file in the training run's directory that receives the program's output. */
     static final String OUTPUT = "output";
 
     /** Keeps machine code out of the cache, because the JVM would run it on a CPU that lacks features of the build machine. */
     private static final List<String> PORTABLE = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching");
 
-    /** The collector must be the one of the later starts. */
+    /** The training run must use the same garbage collector as later runs. */
     private static final List<String> FLAGS = List.of("-Xmx256m", "-XX:+UseSerialGC");
 
     private StartCache() {}
 
-    /** A run of the program that resembles its later work (the JDK says "training run"). */
+    /** A training run: a run of the program with a representative workload. */
     @FunctionalInterface
     interface Rehearsal {
         /**
-         * Ends the program in order: the JVM writes the cache as it ends.
+         * Runs the program and stops it gracefully, because the JVM writes the cache on exit.
          *
-         * @param java the beginning of the command: flags follow, then class path, main class and arguments
-         * @param folder working folder, deleted afterwards; its file {@link #OUTPUT} is logged when the rehearsal fails
-         * @return whether it did all that it should
+         * @param java command prefix; append further flags, the class path, the main class and its arguments
+         * @param folder working directory, deleted afterwards; its {@link #OUTPUT} file is logged if the run fails
+         * @return whether the run succeeded
          */
         boolean run(List<String> java, Path folder) throws Exception;
     }
 
-    /** The newest of the program's files is not newer than the cache. */
+    /** Returns whether the cache exists and no program file is newer. */
     static boolean isFresh(Path cache, List<Path> program) throws IOException {
         if (!Files.exists(cache)) {
             return false;
@@ -58,11 +58,15 @@ final class StartCache {
         return true;
     }
 
-    /** Blocks for some 30 s. @return whether the file is there now */
+    /**
+     * Runs the training run and installs the cache. Blocks for about 30 seconds.
+     *
+     * @return whether the cache was created
+     */
     static boolean make(Path cache, Rehearsal rehearsal) {
         @Nullable Path folder = null;
         try {
-            // beside its place: within one file system the move is one step, so no program starts with half a cache
+            // Use the target's file system so that the move is atomic and no JVM reads a partial cache.
             folder = Files.createTempDirectory(cache.toAbsolutePath().getParent(), "start-cache");
             Path made = folder.resolve("cache");
             List<String> java = new ArrayList<>();
@@ -78,7 +82,7 @@ final class StartCache {
             Path output = folder.resolve(OUTPUT);
             LOG.warn(
                     "event=no-start-cache reason=\"{}\" output=\"{}\"",
-                    succeeded ? "the JVM wrote none" : "the program failed",
+                    succeeded ? "the JVM did not write the AOT cache" : "the training run failed",
                     Files.exists(output) ? Files.readString(output) : "");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -90,7 +94,7 @@ final class StartCache {
         return false;
     }
 
-    /** @return whether the program ended by itself and all was well */
+    /** Waits for the process, kills it on timeout, and returns whether it exited in time with code 0. */
     static boolean succeeds(Process program) throws InterruptedException {
         boolean ended = program.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
         if (!ended) {

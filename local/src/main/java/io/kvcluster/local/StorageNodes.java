@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
-/** The program that local mode runs for the storage pod's image. */
+/** Builds the command that local mode runs in place of the storage node image. */
 public final class StorageNodes {
-    /** The image that a KvCluster gets when it names none. */
+    /** Default image for a KvCluster that does not specify one. */
     public static final String IMAGE = "kvcluster/storage-node:local";
 
     private static final String PREFIX = "kvcluster/storage-node";
     private static final String MAIN = "io.kvcluster.node.NodeMain";
     private static final String REHEARSAL = "io.kvcluster.node.training.TrainingRun";
-    /** As in the image, whose entry point says why. */
+    /** Same JVM flags as the image. The image's entry point script explains them. */
     static final List<String> FLAGS = List.of(
             "-XX:+UseCompactObjectHeaders",
             "-XX:+UseTransparentHugePages",
@@ -35,36 +35,37 @@ public final class StorageNodes {
 
     private StorageNodes() {}
 
-    /** The program on this class path. */
+    /** Returns the command that runs a storage node from this class path. */
     public static ImageCommand of(String classPath) {
         return new ImageCommand(PREFIX, FLAGS, classPath, MAIN, Map.of("KV_DATA_DIR", "/data"));
     }
 
     /**
-     * The program of a built checkout. The first call for each build also makes its start cache.
+     * Returns the command that runs a storage node from a built checkout. The first call after each build also creates
+     * the AOT cache.
      *
-     * @param progress takes a sentence for the user when the call takes long
-     * @throws LocalException when the program is not there
+     * @param progress receives a message for the user before the cache is created
+     * @throws LocalException if the storage node has not been built
      */
     public static ImageCommand ofCheckout(Path root, Consumer<String> progress) {
         BuiltProgram built = BuiltProgram.of(root, "storage-node");
         ImageCommand program = of(built.classPath());
         return built.startFlag(
                         () -> progress.accept(
-                                "preparing a fast start of storage nodes, once for this build (about 30 s)"),
+                                "Creating the AOT cache for faster node startup (once per build, about 30 s) ..."),
                         (java, folder) -> rehearse(program, java, folder))
                 .map(program::with)
                 .orElse(program);
     }
 
-    /** Runs one node as a process, as in production, with two other nodes and clients. */
+    /** Runs the training run: one node in its own process, as in production, with two peer nodes and clients. */
     private static boolean rehearse(ImageCommand program, List<String> java, Path folder)
             throws IOException, InterruptedException {
-        // random addresses: other nodes, and another build, may run on this machine
+        // Use random addresses, because other nodes or another build may be running on this machine.
         ThreadLocalRandom random = ThreadLocalRandom.current();
         String addresses = "127." + random.nextInt(200, 255) + "." + random.nextInt(1, 255);
         List<String> command = new ArrayList<>(List.of(java.getFirst(), "-Xmx256m", "-XX:+UseSerialGC"));
-        command.add("-XX:TieredStopAtLevel=1"); // the process around that node is short-lived
+        command.add("-XX:TieredStopAtLevel=1"); // The driver process is short-lived.
         command.addAll(program.javaFlags());
         command.addAll(List.of("-cp", program.classPath(), REHEARSAL, folder.toString(), addresses));
         command.addAll(java);

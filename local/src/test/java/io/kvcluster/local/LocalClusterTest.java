@@ -276,7 +276,7 @@ class LocalClusterTest {
                     .until(() -> Json.at(tiny.pod("other"), "status", "containerStatuses")
                             .path(0)
                             .toString()
-                            .contains("local mode has no program for image \\\"nginx:1\\\"; it knows [test/tiny]"));
+                            .contains("local mode cannot run image \\\"nginx:1\\\"; supported images: [test/tiny]"));
         }
     }
 

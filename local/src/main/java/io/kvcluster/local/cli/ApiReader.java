@@ -11,7 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 
-/** Asks the API server of a running local cluster. */
+/** Read-only HTTP client for the API server of a running local cluster. */
 final class ApiReader implements AutoCloseable {
     private static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
@@ -19,10 +19,11 @@ final class ApiReader implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String url;
 
-    /** @throws LocalException when no cluster runs in the folder */
+    /** @throws LocalException if no cluster is running in the state directory */
     ApiReader(StateFolder folder) throws IOException {
         if (folder.running().isEmpty()) {
-            throw new LocalException("no local cluster runs in " + folder.path() + ". Start one with \"kv local up\".");
+            throw new LocalException("no local cluster is running in " + folder.path()
+                    + ". Start one with \"kv local up\", or select another state directory with --dir DIR.");
         }
         JsonNode config = Json.parseYaml(Files.readAllBytes(folder.kubeconfig()));
         this.url = Json.text(config.path("clusters").path(0), "cluster", "server");
@@ -34,7 +35,7 @@ final class ApiReader implements AutoCloseable {
         }
     }
 
-    /** @throws LocalException with the server's sentence when it refuses */
+    /** @throws LocalException with the server's error message if the request fails */
     InputStream get(String path, String accept) throws IOException, InterruptedException {
         HttpResponse<InputStream> response = http.send(
                 HttpRequest.newBuilder(URI.create(url + path))

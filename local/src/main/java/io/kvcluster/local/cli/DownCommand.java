@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code kv local down}. */
-@Command(name = "down", mixinStandardHelpOptions = true, description = "Stops the cluster; its data stays.")
+@Command(name = "down", mixinStandardHelpOptions = true, description = "Stop the local cluster and keep its data.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class DownCommand implements Callable<Integer> {
     private static final int LIMIT_SECONDS = 60;
@@ -26,7 +26,7 @@ final class DownCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Optional<ProcessHandle> running = folder.running();
         if (running.isEmpty()) {
-            spec.commandLine().getOut().println("no local cluster runs in " + folder.path());
+            spec.commandLine().getOut().println("no local cluster is running in " + folder.path());
             return 0;
         }
         running.get().destroy();
@@ -34,9 +34,11 @@ final class DownCommand implements Callable<Integer> {
             running.get().onExit().get(LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new LocalException(
-                    "process " + running.get().pid() + " did not end within " + LIMIT_SECONDS + " s", e);
+                    "the local cluster (process " + running.get().pid() + ") did not stop within " + LIMIT_SECONDS
+                            + " s; see " + folder.path().resolve("local.log"),
+                    e);
         }
-        spec.commandLine().getOut().println("stopped; the data is in " + folder.path());
+        spec.commandLine().getOut().println("Stopped. Data is kept in " + folder.path());
         return 0;
     }
 }

@@ -16,18 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts the objects of a file into the cluster. An object that is there already stays as it is. */
+/** Creates the objects in a YAML manifest. Existing objects are left unchanged. */
 final class ExampleFile {
     private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
     private ExampleFile() {}
 
-    /** A KvCluster by namespace and name. */
+    /** Namespace and name of a KvCluster. */
     record ClusterName(String namespace, String name) {}
 
     /**
-     * @return the first KvCluster of the file, if it has one
-     * @throws LocalException when the file cannot be read or an object is refused
+     * @return the first KvCluster in the file, if any
+     * @throws LocalException if the file cannot be read or the API server rejects an object
      */
     static Optional<ClusterName> create(Path file, Resources resources) {
         List<ClusterName> clusters = new ArrayList<>();
@@ -38,8 +38,8 @@ final class ExampleFile {
             ResourceKind kind = resources
                     .catalog()
                     .findByKind(Json.text(object, "apiVersion"), Json.text(object, "kind"))
-                    .orElseThrow(() -> new LocalException(file + ": no kind " + Json.text(object, "kind") + " in "
-                            + Json.text(object, "apiVersion")));
+                    .orElseThrow(() -> new LocalException(file + ": unknown kind " + Json.text(object, "kind")
+                            + " in API version " + Json.text(object, "apiVersion")));
             create(file, resources, kind, namespace, object);
             if (kind.kind().equals("KvCluster")) {
                 clusters.add(new ClusterName(namespace, Json.text(object, "metadata", "name")));
@@ -54,13 +54,13 @@ final class ExampleFile {
         } catch (JsonProcessingException e) {
             throw new LocalException(file + ": " + e.getOriginalMessage(), e);
         } catch (IOException e) {
-            throw new LocalException(file + " cannot be read: " + e, e);
+            throw new LocalException("cannot read " + file + ": " + e, e);
         }
     }
 
     private static void create(Path file, Resources resources, ResourceKind kind, String namespace, ObjectNode object) {
         try {
-            // As kubectl apply would leave it, so that a later "kubectl apply" of the changed file finds its base.
+            // Set the last-applied annotation so that a later "kubectl apply" can compute a three-way merge.
             ObjectNode metadata = Json.metadata(object);
             Json.child(metadata, "annotations");
             if (kind.namespaced()) {

@@ -13,7 +13,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "kill",
         mixinStandardHelpOptions = true,
-        description = "Ends a node's process with SIGKILL, as a crash would. It is started again.")
+        description =
+                "Simulate a crash by killing a node with SIGKILL. The node restarts automatically and keeps its data.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class KillCommand implements Callable<Integer> {
     @Spec
@@ -25,20 +26,20 @@ final class KillCommand implements Callable<Integer> {
     @Option(
             names = {"-n", "--namespace"},
             defaultValue = "default",
-            description = "Namespace of the pod (${DEFAULT-VALUE}).")
+            description = "Namespace of the pod (default: ${DEFAULT-VALUE}).")
     private String namespace;
 
-    @Parameters(paramLabel = "NODE", description = "Name of the pod, as \"kv local status\" shows it.")
+    @Parameters(paramLabel = "NODE", description = "Pod name, as shown by \"kv local status\".")
     private String node;
 
     @Override
     public Integer call() throws Exception {
         ProcessHandle process = folder.pods()
                 .find(namespace + "/" + node)
-                .orElseThrow(() -> new LocalException("no process of pod \"" + node + "\" in namespace \"" + namespace
-                        + "\" runs; \"kv local status\" shows the pods"));
+                .orElseThrow(() -> new LocalException("pod \"" + node + "\" is not running in namespace \"" + namespace
+                        + "\". List the pods with \"kv local status\"."));
         process.destroyForcibly();
-        spec.commandLine().getOut().println("killed process " + process.pid() + " of " + node);
+        spec.commandLine().getOut().println("Killed process " + process.pid() + " of pod " + node);
         return 0;
     }
 }

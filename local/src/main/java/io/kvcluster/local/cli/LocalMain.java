@@ -9,11 +9,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code kv local}. Exit codes: 0 done, 1 failed, 2 usage. */
+/** Entry point of {@code kv local}. Exit codes: 0 success, 1 failure, 2 usage error. */
 @Command(
         name = "kv local",
         mixinStandardHelpOptions = true,
-        description = "A kvcluster on this machine: an embedded Kubernetes API, the real operator, real storage nodes.",
+        description =
+                "Run kvcluster on this machine without containers: an embedded Kubernetes API server, the operator,"
+                        + " and storage nodes as local processes.",
         subcommands = {
             UpCommand.class,
             DownCommand.class,
@@ -41,7 +43,7 @@ public final class LocalMain implements Runnable {
         System.exit(code);
     }
 
-    /** One command from its arguments to its exit code. */
+    /** Runs one command and returns its exit code. */
     static int run(PrintWriter out, PrintWriter err, String... args) {
         return new CommandLine(new LocalMain())
                 .setOut(out)

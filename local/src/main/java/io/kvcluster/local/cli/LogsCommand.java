@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv local logs NODE}. */
-@Command(name = "logs", mixinStandardHelpOptions = true, description = "Prints what a node printed.")
+@Command(name = "logs", mixinStandardHelpOptions = true, description = "Print the log of a node.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class LogsCommand implements Callable<Integer> {
     @Mixin
@@ -17,20 +17,20 @@ final class LogsCommand implements Callable<Integer> {
     @Option(
             names = {"-n", "--namespace"},
             defaultValue = "default",
-            description = "Namespace of the pod (${DEFAULT-VALUE}).")
+            description = "Namespace of the pod (default: ${DEFAULT-VALUE}).")
     private String namespace;
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Go on with what is printed from now on.")
+            description = "Keep streaming new log lines.")
     private boolean follow;
 
     @Option(
             names = {"-p", "--previous"},
-            description = "Of the process before the last restart.")
+            description = "Print the log from before the last restart.")
     private boolean previous;
 
-    @Parameters(paramLabel = "NODE", description = "Name of the pod, as \"kv local status\" shows it.")
+    @Parameters(paramLabel = "NODE", description = "Pod name, as shown by \"kv local status\".")
     private String node;
 
     @Override

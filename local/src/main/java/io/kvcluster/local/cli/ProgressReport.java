@@ -10,7 +10,7 @@ import io.kvcluster.local.LocalException;
 import java.io.PrintWriter;
 import java.time.Duration;
 
-/** Waits until a KvCluster is Available, and prints each new reason for waiting. */
+/** Prints startup progress while waiting for a KvCluster to become available. */
 final class ProgressReport {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
@@ -32,10 +32,11 @@ final class ProgressReport {
     }
 
     /**
-     * Waits until the operator calls the cluster available and all its pods are ready. The status alone is not enough: after a
-     * restart it is that of the last run, while the pods are only starting.
+     * Waits until the Available condition is true and all pods are ready. The condition alone is not enough: after a
+     * restart it still describes the previous run while the pods are starting.
      *
-     * @throws LocalException when it is not available within the limit; the message has the last reason
+     * @throws LocalException if the cluster is not available within the timeout; the message includes the last progress
+     *     line
      */
     void untilAvailable(ExampleFile.ClusterName name, Duration limit) throws InterruptedException {
         ResourceKind kind = kind(cluster);
@@ -56,10 +57,11 @@ final class ProgressReport {
             say(state + (reason.isEmpty() ? "" : "; " + reason));
             if (System.nanoTime() > end) {
                 if (is && ready > 0) {
-                    return; // available, though not at full strength: what was said last tells
+                    return; // Available but degraded; the last progress line shows the number of ready pods.
                 }
-                throw new LocalException("not available after " + limit.toSeconds() + " s: " + last
-                        + ". Look at \"kv local logs NODE\" and at \"kubectl describe kvc " + name.name() + "\".");
+                throw new LocalException("the cluster is not available after " + limit.toSeconds() + " s: " + last
+                        + ". See the pod logs in " + cluster.kubeconfig().resolveSibling("logs")
+                        + ", or allow more time with --wait SECONDS.");
             }
             Thread.sleep(LOOK_AGAIN);
         }

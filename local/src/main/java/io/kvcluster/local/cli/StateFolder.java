@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The option {@code --dir}: the folder names the local cluster. */
+/** The {@code --dir} option. The state directory identifies the local cluster. */
 final class StateFolder {
     private static final String UP = "local/up";
 
@@ -14,7 +14,7 @@ final class StateFolder {
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = ".kvlocal",
-            description = "Where the cluster keeps everything (default: ${DEFAULT-VALUE}).")
+            description = "State directory for objects, volumes, logs and the kubeconfig (default: ${DEFAULT-VALUE}).")
     private Path dir = Path.of(".kvlocal");
 
     Path path() {
@@ -25,7 +25,7 @@ final class StateFolder {
         return path().resolve("kubeconfig");
     }
 
-    /** The processes of this cluster's pods. */
+    /** Returns the process table of the cluster's pods. */
     ProcessTable pods() {
         return new ProcessTable(path().resolve("processes"));
     }
@@ -38,7 +38,7 @@ final class StateFolder {
         new ProcessTable(path().resolve("run")).forget(UP);
     }
 
-    /** The process that runs the cluster. */
+    /** Returns the {@code kv local up} process, if it is running. */
     Optional<ProcessHandle> running() throws IOException {
         return new ProcessTable(path().resolve("run")).find(UP);
     }

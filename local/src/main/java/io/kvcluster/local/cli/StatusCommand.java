@@ -8,7 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code kv local status}. */
-@Command(name = "status", mixinStandardHelpOptions = true, description = "Shows the cluster's KvClusters and pods.")
+@Command(
+        name = "status",
+        mixinStandardHelpOptions = true,
+        description = "List the KvClusters and pods of the local cluster.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class StatusCommand implements Callable<Integer> {
     @Spec

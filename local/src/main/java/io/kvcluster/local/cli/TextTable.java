@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A {@code meta.k8s.io} Table as kubectl prints it, without the columns of {@code -o wide}. */
+/** Formats a {@code meta.k8s.io} Table as kubectl does, without the {@code -o wide} columns. */
 final class TextTable {
     private static final String GAP = "   ";
 

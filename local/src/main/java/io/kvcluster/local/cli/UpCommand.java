@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "up",
         mixinStandardHelpOptions = true,
-        description = "Starts the cluster and stays in the foreground; Ctrl-C stops it. The next up finds its data.")
+        description = "Start the local cluster in the foreground. Press Ctrl-C to stop it. Data is kept between runs.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class UpCommand implements Callable<Integer> {
     private static final Path FIRST = Path.of("examples", "three-zones.yaml");
@@ -45,36 +45,46 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--example",
             paramLabel = "FILE",
-            description =
-                    "Objects to create, unless they are there already. Default: three nodes, when there is no cluster yet.")
+            description = "YAML manifest with the objects to create; existing objects are not changed. By default, a"
+                    + " three-node cluster is created if no KvCluster exists.")
     private @Nullable Path example;
 
-    @Option(names = "--empty", description = "Creates nothing.")
+    @Option(names = "--empty", description = "Do not create the default three-node cluster.")
     private boolean empty;
 
-    @Option(names = "--http-port", defaultValue = "8080", description = "HTTP port on localhost (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--http-port",
+            paramLabel = "PORT",
+            defaultValue = "8080",
+            description = "Localhost port for the HTTP API; 0 selects a free port (default: ${DEFAULT-VALUE}).")
     private int httpPort;
 
-    @Option(names = "--grpc-port", defaultValue = "50051", description = "gRPC port on localhost (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--grpc-port",
+            paramLabel = "PORT",
+            defaultValue = "50051",
+            description = "Localhost port for the gRPC API; 0 selects a free port (default: ${DEFAULT-VALUE}).")
     private int grpcPort;
 
     @Option(
             names = "--api-port",
+            paramLabel = "PORT",
             defaultValue = "16443",
-            description = "Port of the Kubernetes API (${DEFAULT-VALUE}).")
+            description = "Localhost port for the Kubernetes API; 0 selects a free port (default: ${DEFAULT-VALUE}).")
     private int apiPort;
 
     @Option(
             names = "--node-class-path",
             paramLabel = "PATH",
-            description = "Class path of the storage node (default: that of the checkout).")
+            description =
+                    "Class path of the storage node (default: the storage node of this checkout or installation).")
     private @Nullable String nodeClassPath;
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
             defaultValue = "180",
-            description = "How long the example may take to become available (${DEFAULT-VALUE}).")
+            description = "Maximum time to wait for the KvCluster to become available (default: ${DEFAULT-VALUE}).")
     private int waitSeconds;
 
     private volatile String console = "";
@@ -82,7 +92,7 @@ final class UpCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
-        // Before the first class with a logger is used.
+        // Must be set before the first logger is created.
         System.setProperty(
                 "kvcluster.local.log", folder.path().resolve("local.log").toString());
         LocalConfig config = LocalConfig.of(folder.path(), ports(), java.util.List.of(image(out)), this::operator);
@@ -92,7 +102,7 @@ final class UpCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(hook);
         folder.markUp();
         ProgressReport progress = new ProgressReport(cluster, out);
-        progress.say("Kubernetes API at " + cluster.url() + ", state in " + folder.path());
+        progress.say("Kubernetes API at " + cluster.url() + ", state directory " + folder.path());
         Optional<ExampleFile.ClusterName> name = Optional.ofNullable(example)
                 .flatMap(file -> ExampleFile.create(file, cluster.resources()))
                 .or(() -> firstCluster(cluster))
@@ -166,7 +176,7 @@ final class UpCommand implements Callable<Integer> {
         String http = "http://localhost:" + cluster.httpPort();
         String server = cluster.grpcPort() == 50051 ? "" : " --server localhost:" + cluster.grpcPort();
         out.println();
-        out.println("Try, in another terminal:");
+        out.println("Try these commands in another terminal:");
         out.println("  export KUBECONFIG=" + ShellWord.of(cluster.kubeconfig()));
         out.println("  kubectl get pods -o wide; kubectl describe kvc "
                 + name.map(ExampleFile.ClusterName::name).orElse(""));
@@ -176,21 +186,21 @@ final class UpCommand implements Callable<Integer> {
             String kv = ShellWord.of(System.getProperty("kvcluster.command", "bin/kv"));
             out.println(
                     "  " + kv + server + " put key2 value2; " + kv + server + " get key2; " + kv + server + " status");
-            out.println("  " + kv + " local kill NODE      # it comes back with its data");
+            out.println("  " + kv + " local kill NODE      # the node restarts and keeps its data");
         }
-        out.println("In a browser: " + console);
-        out.println("Ctrl-C stops everything; the next start finds the data.");
+        out.println("Web console: " + console);
+        out.println("Ctrl-C stops everything. Data is kept for the next start.");
         out.flush();
     }
 
     private void stop(LocalCluster cluster, PrintWriter out, CountDownLatch closed) {
-        out.println("stopping ...");
+        out.println("Stopping ...");
         try {
             cluster.close();
             folder.markDown();
-            out.println("stopped; the data is in " + folder.path());
+            out.println("Stopped. Data is kept in " + folder.path());
         } catch (Exception e) {
-            out.println("stopping failed: " + e);
+            out.println("Failed to stop the local cluster: " + e);
         } finally {
             out.flush();
             closed.countDown();

@@ -2,7 +2,7 @@ package io.kvcluster.local.controllers;
 
 import io.kvcluster.kubeapi.resource.Resources;
 
-/** Brings all objects of one concern to their desired state. Keeps nothing between two calls. */
+/** Reconciles all objects that it is responsible for. Each call reads the current state from the API server. */
 interface Controller {
     void reconcile(Resources resources);
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs every controller after each change, and once a second, since some states end with time alone. One thread. */
+/** Runs all controllers on one thread after each change, and once per second for time-based transitions. */
 public final class Controllers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controllers.class);
     private static final long IDLE_MILLIS = 1_000;
@@ -37,7 +37,7 @@ public final class Controllers implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("controllers").daemon(true).start(this::loop);
     }
 
-    /** @param volumes folder in which each bound claim gets a folder */
+    /** @param volumes parent directory of the directories that back bound PVCs */
     public static Controllers start(Resources resources, Path volumes, Clock clock) {
         VolumeLocations.correct(resources, volumes);
         return new Controllers(resources, volumes, clock);
@@ -55,7 +55,7 @@ public final class Controllers implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (ApiError e) {
-                LOG.debug("the API server is away: {}", e.getMessage());
+                LOG.debug("stopping the controllers because the API server is unavailable: {}", e.getMessage());
                 return;
             }
         }
@@ -63,7 +63,7 @@ public final class Controllers implements AutoCloseable {
 
     private static void drain(Watch watch) throws InterruptedException {
         while (watch.poll(0, TimeUnit.MILLISECONDS) != null) {
-            // Controllers read all objects: one run serves many changes.
+            // Discard the events: controllers list all objects, so one run covers many changes.
         }
     }
 
@@ -72,10 +72,10 @@ public final class Controllers implements AutoCloseable {
             controller.reconcile(resources);
         } catch (ApiError e) {
             if (!stopping) {
-                LOG.debug("{} tries again: {}", controller.getClass().getSimpleName(), e.getMessage());
+                LOG.debug("{} failed and will retry: {}", controller.getClass().getSimpleName(), e.getMessage());
             }
         } catch (RuntimeException e) {
-            LOG.error("bug in {}", controller.getClass().getSimpleName(), e);
+            LOG.error("unexpected error in {}", controller.getClass().getSimpleName(), e);
         }
     }
 

@@ -9,8 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Pods whose creation the API refused lately. A pause follows before the next attempt: a refusal writes an event, and every
- * write starts the controllers again. A changed set is tried at once.
+ * Delays the next attempt to create a pod that the API server rejected. Without the delay the controller would spin,
+ * because a rejection records an event and every write triggers the controllers. A change to the StatefulSet's spec is
+ * tried immediately.
  */
 final class CreationBackOff {
     private static final Duration PAUSE = Duration.ofSeconds(5);

@@ -8,7 +8,7 @@ import io.kvcluster.kubeapi.resource.DeleteOptions;
 import io.kvcluster.kubeapi.resource.Resources;
 import io.kvcluster.kubeapi.resource.WriteOptions;
 
-/** A CustomResourceDefinition that is being deleted takes its objects with it, after their finalizers. */
+/** Deletes the custom resources of a CRD that is being deleted, waits for their finalizers, then releases the CRD. */
 final class DefinitionController implements Controller {
     private static final String CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
 

@@ -10,7 +10,7 @@ import io.kvcluster.kubeapi.resource.WriteOptions;
 import io.kvcluster.kubeapi.select.LabelSelector;
 import java.util.List;
 
-/** Writes the status of disruption budgets, from which the API server decides on evictions. */
+/** Updates the status of PodDisruptionBudgets, which the API server uses to admit evictions. */
 final class DisruptionController implements Controller {
     private static final WriteOptions OPTIONS = WriteOptions.by("disruption-controller");
 
@@ -45,7 +45,10 @@ final class DisruptionController implements Controller {
         }
     }
 
-    /** As many as the sets of these pods are to have. A set without a pod at the moment does not count, as in Kubernetes. */
+    /**
+     * Returns the total desired replicas of the StatefulSets that own these pods. As in Kubernetes, a StatefulSet that
+     * currently has no pods is not counted.
+     */
     private static int wanted(Resources resources, List<ObjectNode> pods) {
         return pods.stream()
                 .flatMap(pod -> resources.list(BuiltInKinds.STATEFUL_SET, KubeObject.namespace(pod)).stream()

@@ -12,7 +12,7 @@ import io.kvcluster.kubeapi.select.LabelSelector;
 import java.util.List;
 import java.util.Optional;
 
-/** Endpoints and EndpointSlices of each Service with a selector. */
+/** Maintains the Endpoints and the EndpointSlice of each Service that has a selector. */
 final class EndpointsController implements Controller {
     private static final WriteOptions OPTIONS = WriteOptions.by("endpoint-controller");
 
@@ -124,7 +124,7 @@ final class EndpointsController implements Controller {
         }
     }
 
-    /** The number of a Service's target port, which may be the name of a container port. */
+    /** Resolves a Service's target port, which may be the name of a container port, to a number. */
     private static int targetPort(JsonNode port, JsonNode pod) {
         JsonNode target = port.path("targetPort");
         if (target.isNumber()) {

@@ -8,7 +8,7 @@ import io.kvcluster.kubeapi.resource.Resources;
 import java.time.Clock;
 import java.time.Duration;
 
-/** Forgets events after an hour, as the real API server does. */
+/** Deletes events after one hour, as kube-apiserver does. */
 final class EventExpiry implements Controller {
     private static final Duration KEPT = Duration.ofHours(1);
 

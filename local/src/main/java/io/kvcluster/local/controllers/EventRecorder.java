@@ -13,7 +13,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes events; the same event again raises the count of the first. An event that cannot be written is only logged. */
+/**
+ * Records Kubernetes events. A repeated event increments the count of the existing one. Write failures are only logged.
+ */
 public final class EventRecorder {
     private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
 
@@ -68,7 +70,7 @@ public final class EventRecorder {
             event.put("reportingComponent", component).put("reportingInstance", "");
             resources.create(BuiltInKinds.EVENT, namespace, event, options);
         } catch (ApiError e) {
-            LOG.debug("event {} of {} is lost: {}", reason, KubeObject.name(object), e.getMessage());
+            LOG.debug("failed to record event {} for {}: {}", reason, KubeObject.name(object), e.getMessage());
         }
     }
 }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Deletes objects whose owners are all gone (background), lets an owner that waits for its dependents go when there are
- * none left (foreground), and cuts dependents loose from an owner that leaves them behind (orphan).
+ * Implements cascading deletion. Background: deletes objects whose owners no longer exist. Foreground: deletes the
+ * dependents, then releases the owner. Orphan: removes the owner references, then releases the owner.
  */
 final class GarbageCollector implements Controller {
     private static final String FOREGROUND = "foregroundDeletion";

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 
-/** The fields that objects of all kinds have. */
+/** Accessors for fields that are common to all kinds. */
 final class KubeObject {
     private KubeObject() {}
 
@@ -55,7 +55,7 @@ final class KubeObject {
         return false;
     }
 
-    /** Removes a text from a list of the object's metadata, or from another list of texts. */
+    /** Removes all occurrences of a string from a JSON array. */
     static void removeText(JsonNode list, String text) {
         for (int i = list.size() - 1; i >= 0; i--) {
             if (list.get(i).asText().equals(text)) {
@@ -64,7 +64,7 @@ final class KubeObject {
         }
     }
 
-    /** The status of a condition such as {@code Ready}, or the empty string. */
+    /** Returns the status of a condition such as {@code Ready}, or the empty string if it is absent. */
     static String condition(JsonNode object, String type) {
         for (JsonNode condition : Json.at(object, "status", "conditions")) {
             if (Json.text(condition, "type").equals(type)) {

@@ -9,7 +9,10 @@ import io.kvcluster.kubeapi.resource.Resources;
 import io.kvcluster.kubeapi.resource.WriteOptions;
 import java.util.List;
 
-/** Gives each namespace its default service account; empties a namespace that is being deleted, then lets it go. */
+/**
+ * Creates the default service account of each namespace. For a terminating namespace, deletes its contents and then
+ * removes its finalizer.
+ */
 final class NamespaceController implements Controller {
     private static final WriteOptions OPTIONS = WriteOptions.by("namespace-controller");
 

@@ -6,7 +6,9 @@ import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.resource.Resources;
 import io.kvcluster.kubeapi.resource.WriteOptions;
 
-/** Writes the status of resource quotas for people to read; the API server itself counts anew for each new object. */
+/**
+ * Updates the status of ResourceQuotas. The status is informational: the API server recounts objects on every create.
+ */
 final class QuotaController implements Controller {
     private static final WriteOptions OPTIONS = WriteOptions.by("kube-controller-manager");
 

@@ -13,7 +13,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts each pod on the node with the fewest pods among those that its node selector and required node affinity allow. */
+/**
+ * Assigns each pod to the Kubernetes node with the fewest pods among those that match its node selector and required
+ * node affinity.
+ */
 final class Scheduler implements Controller {
     private static final WriteOptions OPTIONS = WriteOptions.by("scheduler");
 

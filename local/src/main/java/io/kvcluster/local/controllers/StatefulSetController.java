@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pods with stable names and volumes. Knows both pod management policies and both update strategies; pods that run an
- * older template are replaced here only under RollingUpdate.
+ * Manages the pods and PVCs of StatefulSets. Supports both pod management policies and both update strategies. Pods
+ * with an outdated template are replaced only under RollingUpdate.
  */
 final class StatefulSetController implements Controller {
     private static final WriteOptions OPTIONS = WriteOptions.by("kube-controller-manager");
@@ -60,7 +60,7 @@ final class StatefulSetController implements Controller {
         writeStatus(resources, set, pods(resources, set), revision);
     }
 
-    /** Takes over pods without an owner that fit the set: a deleted set of the same name left them behind. */
+    /** Adopts matching pods that have no owner, which a deleted StatefulSet of the same name has orphaned. */
     private static void adopt(Resources resources, ObjectNode set) {
         for (ObjectNode pod : resources.list(BuiltInKinds.POD, KubeObject.namespace(set))) {
             boolean orphan = Json.at(pod, "metadata", "ownerReferences").isEmpty() && !KubeObject.isDeleting(pod);
@@ -88,7 +88,7 @@ final class StatefulSetController implements Controller {
                         .equals(label.getValue().asText()));
     }
 
-    /** The pods of the set by their ordinal. */
+    /** Returns the StatefulSet's pods by ordinal. */
     private static Map<Integer, ObjectNode> pods(Resources resources, ObjectNode set) {
         Map<Integer, ObjectNode> pods = new TreeMap<>();
         String prefix = KubeObject.name(set) + "-";
@@ -139,7 +139,10 @@ final class StatefulSetController implements Controller {
                 .orElse(false);
     }
 
-    /** Creates a pod that is missing, removes one that has ended; whether it did. */
+    /**
+     * Creates the pod if it is missing, or deletes it if it has terminated. Returns true if it did either, or if
+     * creation is in back-off.
+     */
     private boolean ensure(
             Resources resources, ObjectNode set, @Nullable ObjectNode pod, int ordinal, String revision) {
         if (pod == null) {
@@ -160,7 +163,7 @@ final class StatefulSetController implements Controller {
         return false;
     }
 
-    /** A pod is not made while its claim is being deleted, so that it gets a new claim, as in Kubernetes. */
+    /** As in Kubernetes, a pod is not created while its PVC is terminating, so that the pod gets a new PVC. */
     private static boolean isClaimGoing(Resources resources, ObjectNode set, int ordinal) {
         String pod = podName(set, ordinal);
         for (JsonNode template : Json.at(set, "spec", "volumeClaimTemplates")) {
@@ -197,7 +200,7 @@ final class StatefulSetController implements Controller {
         }
     }
 
-    /** The pod to be, with its claims already there. */
+    /** Builds the pod object and creates its missing PVCs. */
     private ObjectNode pod(Resources resources, ObjectNode set, int ordinal, String revision) {
         String name = podName(set, ordinal);
         ObjectNode pod = Json.object();
@@ -270,7 +273,7 @@ final class StatefulSetController implements Controller {
                 "delete Pod " + KubeObject.name(pod) + " in StatefulSet " + KubeObject.name(set) + " successful");
     }
 
-    /** Replaces the highest pod of an older revision, when all pods are ready. */
+    /** If all pods are ready, deletes the outdated pod with the highest ordinal. */
     private void roll(Resources resources, ObjectNode set, Map<Integer, ObjectNode> pods, String revision) {
         int partition = Json.at(set, "spec", "updateStrategy", "rollingUpdate", "partition")
                 .asInt(0);
@@ -328,14 +331,14 @@ final class StatefulSetController implements Controller {
         }
     }
 
-    /** The name of the set and a hash of its pod template, with sorted keys. */
+    /** Returns the revision name: the StatefulSet name and a hash of its pod template with sorted keys. */
     private static String revision(ObjectNode set) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(Json.write(sorted(Json.at(set, "spec", "template"))));
             return KubeObject.name(set) + "-" + HexFormat.of().formatHex(digest.digest(), 0, 5);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
         }
     }
 

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds each volume claim to a folder, and removes the folder when the claim has been deleted. A claim that a pod still
- * uses stays until the pod is gone. Sizes are recorded, not enforced.
+ * Binds each PVC to a directory and deletes the directory after the PVC is deleted. A PVC is kept while a pod uses it.
+ * Sizes are recorded but not enforced.
  */
 final class VolumeController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeController.class);
@@ -166,7 +166,7 @@ final class VolumeController implements Controller {
         }
     }
 
-    /** Removes the folder of a volume; never anything that does not lie in the folder of all volumes. */
+    /** Deletes a volume's directory, but only if it is a direct child of the volumes directory. */
     private void remove(Path path) {
         if (!folder.equals(path.getParent()) || !Files.exists(path)) {
             return;
@@ -177,7 +177,7 @@ final class VolumeController implements Controller {
                 Files.deleteIfExists(each);
             }
         } catch (IOException e) {
-            LOG.warn("folder {} of a deleted volume claim could not be removed: {}", path, e.getMessage());
+            LOG.warn("failed to remove directory {} of a deleted PVC: {}", path, e.getMessage());
         }
     }
 

@@ -1,7 +1,10 @@
 /**
- * The controllers of a cluster on one machine: StatefulSets, volume claims, scheduling, endpoints, disruption budgets,
- * namespaces and garbage collection. Each compares the objects that exist with those that
- * should exist and writes the difference; all run on one thread after every change.
+ * Minimal versions of the Kubernetes controllers: StatefulSets, PVCs, scheduling, endpoints, disruption budgets,
+ * quotas, namespaces, CRD cleanup, event expiry and garbage collection.
+ *
+ * <p>{@link io.kvcluster.local.controllers.Controllers} runs all controllers on one thread after every change and at
+ * least once per second. Controllers are level-triggered: each compares the actual objects with the desired state and
+ * writes only the difference.
  */
 @NullMarked
 package io.kvcluster.local.controllers;

@@ -16,13 +16,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The kubelet's side of an API server that may come and go. Without one, reports are dropped or made later. Used by the kubelet's thread. */
+/**
+ * The kubelet's connection to an API server that may stop and restart. While disconnected, events are dropped and
+ * status updates are deferred. Confined to the kubelet thread.
+ */
 final class ApiConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ApiConnection.class);
     private static final int UNAVAILABLE = 503;
     private static final WriteOptions OPTIONS = WriteOptions.by("kubelet");
 
-    /** @param watch every change since the connection began */
+    /** @param watch delivers every change since the connection was opened */
     record Server(Resources resources, EventRecorder events, Watch watch) {}
 
     private @Nullable Server server;
@@ -39,7 +42,7 @@ final class ApiConnection {
         return Optional.ofNullable(server).map(Server::resources);
     }
 
-    /** Whether any object changed since the last call. */
+    /** Returns whether any object has changed since the last call. */
     boolean hasChanges() throws InterruptedException {
         Server connected = server;
         if (connected == null) {
@@ -61,7 +64,7 @@ final class ApiConnection {
             Watch watch = connected.resources().watchEverything();
             server = new Server(connected.resources(), connected.events(), watch);
         } catch (ApiError e) {
-            LOG.info("the API server is away: {}", e.getMessage());
+            LOG.info("the API server is unavailable: {}", e.getMessage());
             server = null;
         }
     }
@@ -75,7 +78,7 @@ final class ApiConnection {
         }
     }
 
-    /** Writes the status of a pod unless the API server has it already. */
+    /** Writes the pod's status if it has changed. */
     void writeStatus(PodWorker worker, Instant now) {
         Server connected = server;
         if (connected == null || worker.isGone()) {
@@ -100,11 +103,15 @@ final class ApiConnection {
                 worker.observe(written);
             }
         } catch (ApiError e) {
-            LOG.debug("status of {} is written later: {}", worker.key(), e.getMessage());
+            LOG.debug("failed to update the status of pod {}, will retry: {}", worker.key(), e.getMessage());
         }
     }
 
-    /** Lets the API server remove a deleted pod whose process has ended. @return false when it has to be tried again */
+    /**
+     * Completes the deletion of a terminating pod whose process has exited.
+     *
+     * @return false if the call must be retried
+     */
     boolean confirmEnd(PodWorker worker) {
         Server connected = server;
         if (connected == null) {
@@ -116,7 +123,7 @@ final class ApiConnection {
                     .resources()
                     .delete(BuiltInKinds.POD, key.namespace(), key.name(), DeleteOptions.confirmed(worker.uid()));
         } catch (ApiError e) {
-            LOG.debug("end of {}: {}", worker.key(), e.getMessage());
+            LOG.debug("failed to complete the deletion of pod {}: {}", worker.key(), e.getMessage());
             return e.code() != UNAVAILABLE;
         }
         return true;

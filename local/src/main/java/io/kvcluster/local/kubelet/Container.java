@@ -6,19 +6,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a pod's container: the running process, or the reason why there is none, the number of starts and the last
- * end. Owned by the kubelet's thread.
+ * State of a pod's container: the running process or the waiting reason, the restart count and the last termination.
+ * Confined to the kubelet thread.
  */
 final class Container {
     static final Duration LONGEST_BACK_OFF = Duration.ofSeconds(5);
     private static final Duration FIRST_BACK_OFF = Duration.ofMillis(300);
-    /** A process that ran this long starts again without delay. */
+    /** A process that ran longer than this restarts without back-off. */
     private static final Duration STABLE = Duration.ofSeconds(30);
 
-    /** A process and when it was started. */
+    /** A running process and its start time. */
     record Running(Process process, Instant startedAt) {}
 
-    /** How a process ended. */
+    /** Exit code, start time and finish time of a terminated process. */
     record Ended(int exitCode, Instant startedAt, Instant finishedAt) {
         String reason() {
             return exitCode == 0 ? "Completed" : "Error";
@@ -56,7 +56,7 @@ final class Container {
         running = new Running(process, now);
     }
 
-    /** Notes why the container cannot be started, and when to try again. */
+    /** Records why the container cannot start and when to retry. */
     void waits(String reason, String message, Instant until) {
         waitingReason = reason;
         waitingMessage = message;

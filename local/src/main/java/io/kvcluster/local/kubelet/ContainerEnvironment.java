@@ -11,18 +11,19 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The environment variables of a container, after its pod's spec. */
+/** Resolves a container's environment variables from the pod spec. */
 final class ContainerEnvironment {
     private static final Pattern REFERENCE = Pattern.compile("\\$(\\$|\\(([A-Za-z_][A-Za-z0-9_.-]*)\\))");
     private static final Pattern KEYED = Pattern.compile("metadata\\.(labels|annotations)\\['([^']+)'\\]");
 
     private ContainerEnvironment() {}
 
-    /** @throws ContainerStartException when a variable refers to something that is not there or that local mode does not know */
+    /** @throws ContainerStartException if a variable refers to a missing value or uses an unsupported source */
     static Map<String, String> of(JsonNode pod, JsonNode container, String podIp, ObjectCache objects)
             throws ContainerStartException {
         if (!container.path("envFrom").isEmpty()) {
-            throw new ContainerStartException("CreateContainerConfigError", "local mode does not know envFrom");
+            throw new ContainerStartException(
+                    "CreateContainerConfigError", "envFrom is not supported in local mode; list the variables in env");
         }
         Map<String, String> environment = new LinkedHashMap<>();
         for (JsonNode variable : container.path("env")) {
@@ -36,7 +37,7 @@ final class ContainerEnvironment {
         return environment;
     }
 
-    /** Replaces {@code $(NAME)} by variables already known, and {@code $$} by one dollar. */
+    /** Expands {@code $(NAME)} from the variables defined so far, and {@code $$} to one dollar sign. */
     static String expand(String text, Map<String, String> known) {
         Matcher matcher = REFERENCE.matcher(text);
         StringBuilder result = new StringBuilder();
@@ -56,7 +57,7 @@ final class ContainerEnvironment {
         if (!secret && !source.has("configMapKeyRef")) {
             throw new ContainerStartException(
                     "CreateContainerConfigError",
-                    "local mode knows fieldRef, configMapKeyRef and secretKeyRef, not " + source);
+                    "local mode supports only fieldRef, configMapKeyRef and secretKeyRef in valueFrom, got " + source);
         }
         JsonNode ref = source.path(secret ? "secretKeyRef" : "configMapKeyRef");
         String name = Json.text(ref, "name");
@@ -90,7 +91,7 @@ final class ContainerEnvironment {
             case "status.hostIP" -> "127.0.0.1";
             default ->
                 throw new ContainerStartException(
-                        "CreateContainerConfigError", "local mode does not know the field " + path);
+                        "CreateContainerConfigError", "local mode does not support fieldRef path " + path);
         };
     }
 }

@@ -1,6 +1,6 @@
 package io.kvcluster.local.kubelet;
 
-/** A container cannot be started now: a reason for {@code status.containerStatuses[].state.waiting} and a sentence. */
+/** A container cannot start. Carries the reason and message for {@code status.containerStatuses[].state.waiting}. */
 final class ContainerStartException extends Exception {
     private static final long serialVersionUID = 1L;
 

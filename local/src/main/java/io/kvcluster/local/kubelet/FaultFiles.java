@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A file for each pod that names the faults its process makes at its own seams. Only a cluster for experiments has them. */
+/**
+ * Manages one file per pod that lists the faults for its process to inject (ADR 13). The files exist only if fault
+ * injection is enabled.
+ */
 public final class FaultFiles {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final long LOOK_AGAIN_MILLIS = 10;
@@ -24,7 +27,7 @@ public final class FaultFiles {
         this.folder = folder;
     }
 
-    /** Begins with healthy pods. */
+    /** Deletes the fault files of earlier runs, so that all pods start without faults. */
     static FaultFiles in(Path folder, boolean experiments) throws IOException {
         if (!experiments) {
             return new FaultFiles(null);
@@ -42,10 +45,14 @@ public final class FaultFiles {
         return Optional.ofNullable(folder).map(in -> in.resolve(pod.namespace() + "_" + pod.name()));
     }
 
-    /** Returns when the process has confirmed exactly these faults. @throws IllegalStateException when it does not in time */
+    /**
+     * Replaces the pod's faults and waits until its process confirms them.
+     *
+     * @throws IllegalStateException if fault injection is disabled or the process does not confirm in time
+     */
     public void inject(RunningPod pod, Map<String, String> faults) {
         Path file = of(new PodKey(pod.namespace(), pod.name()))
-                .orElseThrow(() -> new IllegalStateException("this local cluster was not started for experiments"));
+                .orElseThrow(() -> new IllegalStateException("fault injection is not enabled for this local cluster"));
         String text = new TreeMap<>(faults)
                 .entrySet().stream()
                         .map(fault -> fault.getKey() + "=" + fault.getValue() + "\n")
@@ -56,7 +63,7 @@ public final class FaultFiles {
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             awaitApplied(pod, file.resolveSibling(file.getFileName() + ".applied"), text);
         } catch (IOException e) {
-            throw new UncheckedIOException("faults of " + pod.name(), e);
+            throw new UncheckedIOException("failed to inject faults into pod " + pod.name(), e);
         }
     }
 
@@ -64,13 +71,14 @@ public final class FaultFiles {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!Files.exists(applied) || !Files.readString(applied).equals(text)) {
             if (System.nanoTime() > end || !pod.process().isAlive()) {
-                throw new IllegalStateException("pod " + pod.name() + " does not take over its faults: " + text);
+                throw new IllegalStateException("pod " + pod.name() + " did not apply the injected faults: " + text);
             }
             try {
                 Thread.sleep(LOOK_AGAIN_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while pod " + pod.name() + " takes over its faults");
+                throw new IllegalStateException(
+                        "interrupted while waiting for pod " + pod.name() + " to apply the injected faults");
             }
         }
     }

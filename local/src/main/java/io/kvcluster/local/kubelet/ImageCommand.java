@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The Java program that runs on this machine in place of a container image.
+ * The Java program that local mode runs in place of a container image.
  *
- * @param image the image's name without tag, or a prefix of it
- * @param javaFlags flags of the JVM; heap flags come from the container's memory limit
- * @param classPath as for {@code java -cp}
- * @param environment defaults of the image, overridden by the pod's
+ * @param image prefix of the image names that this command replaces, usually the name without a tag
+ * @param javaFlags JVM flags; heap flags are derived from the container's memory limit
+ * @param classPath value for {@code java -cp}
+ * @param environment default variables of the image, which the pod spec overrides
  */
 public record ImageCommand(
         String image, List<String> javaFlags, String classPath, String mainClass, Map<String, String> environment) {
@@ -22,7 +22,7 @@ public record ImageCommand(
         environment = Map.copyOf(environment);
     }
 
-    /** The same with one more flag of the JVM. */
+    /** Returns a copy with an additional JVM flag. */
     public ImageCommand with(String javaFlag) {
         return new ImageCommand(
                 image,

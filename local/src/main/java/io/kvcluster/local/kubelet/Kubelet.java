@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs every scheduled pod. One thread owns all pods; probes and logs run beside it and post back. The API server may come and
- * go: without one every known pod runs on, crashed processes are started again, and reports wait.
+ * Runs all scheduled pods. One thread owns the pod state; probes and log copying run on other threads, and probe
+ * results are posted back as tasks. While the API server is down, known pods keep running, crashed processes are
+ * restarted and status updates are deferred.
  */
 public final class Kubelet implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Kubelet.class);
@@ -68,7 +69,7 @@ public final class Kubelet implements AutoCloseable {
                 tasks::add);
         int stale = processes.killStale();
         if (stale > 0) {
-            LOG.warn("ended {} processes that an earlier run left behind", stale);
+            LOG.warn("killed {} processes left by an earlier run", stale);
         }
         this.loopback = LoopbackNetwork.open(config.folder().resolve("network.json"), config.random());
         Runtime.getRuntime().addShutdownHook(lastResort);
@@ -76,16 +77,16 @@ public final class Kubelet implements AutoCloseable {
     }
 
     /**
-     * Ends the processes that an earlier run left behind, and starts without pods.
+     * Kills processes left by an earlier run and starts the kubelet with no pods.
      *
-     * @throws IOException when the folder cannot be used, or no loopback network is free
+     * @throws IOException if the state directory cannot be used or no loopback network is free
      */
     public static Kubelet start(KubeletConfig config) throws IOException {
         java.nio.file.Files.createDirectories(config.folder());
         return new Kubelet(config);
     }
 
-    /** Takes pods from this API server from now on. */
+    /** Starts syncing pods from this API server. */
     public void connect(Resources resources) {
         EventRecorder events = new EventRecorder(resources, clock, "kubelet");
         Watch watch = resources.watchEverything();
@@ -95,12 +96,12 @@ public final class Kubelet implements AutoCloseable {
         });
     }
 
-    /** Goes on without an API server. */
+    /** Disconnects from the API server. Pods keep running. */
     public void disconnect() {
         tasks.add(api::close);
     }
 
-    /** The pods whose processes live now. */
+    /** Returns the pods that have a running process. */
     public List<RunningPod> pods() {
         return published;
     }
@@ -113,23 +114,23 @@ public final class Kubelet implements AutoCloseable {
         return faults;
     }
 
-    /** Freezes a pod's process, as SIGSTOP does. */
+    /** Suspends a pod's process with SIGSTOP. */
     public void pause(RunningPod pod) {
         Signals.pause(pod.process());
     }
 
-    /** Lets a frozen process go on. */
+    /** Resumes a suspended process with SIGCONT. */
     public void resume(RunningPod pod) {
         Signals.resume(pod.process());
     }
 
-    /** As when the machine under the pod loses its power: its process ends at once, and none starts before {@link #switchOn}. */
+    /** Simulates a power failure: kills the pod's process and prevents restarts until {@link #switchOn}. */
     public void switchOff(RunningPod pod) {
         switchedOff.add(new PodKey(pod.namespace(), pod.name()));
         pod.process().toHandle().destroyForcibly();
     }
 
-    /** The machine under the pod of that name has power again. */
+    /** Ends a simulated power failure, so that the pod can restart. */
     public void switchOn(String namespace, String name) {
         switchedOff.remove(new PodKey(namespace, name));
     }
@@ -155,7 +156,7 @@ public final class Kubelet implements AutoCloseable {
             LOG.warn("kubelet interrupted");
             killAll();
         } catch (RuntimeException e) {
-            LOG.error("bug in the kubelet; its pods end", e);
+            LOG.error("unexpected error in the kubelet; killing all pods", e);
             killAll();
         }
     }
@@ -181,7 +182,7 @@ public final class Kubelet implements AutoCloseable {
                 refreshVolumes();
             }
         } catch (ApiError e) {
-            LOG.debug("the API server is away: {}", e.getMessage());
+            LOG.debug("the API server is unavailable: {}", e.getMessage());
         }
     }
 
@@ -207,7 +208,7 @@ public final class Kubelet implements AutoCloseable {
         } else if (worker.uid().equals(Json.text(pod, "metadata", "uid"))) {
             worker.observe(pod);
         } else {
-            worker.vanish(); // a new pod of the same name waits until the old one's process has ended
+            worker.vanish(); // A new pod with the same name waits until the old pod's process has exited.
         }
     }
 
@@ -216,7 +217,7 @@ public final class Kubelet implements AutoCloseable {
             try {
                 worker.refreshVolumes();
             } catch (IOException e) {
-                LOG.warn("volumes of {} could not be written: {}", worker.key(), e.getMessage());
+                LOG.warn("failed to update the volumes of pod {}: {}", worker.key(), e.getMessage());
             }
         }
     }
@@ -242,7 +243,7 @@ public final class Kubelet implements AutoCloseable {
         published = List.copyOf(running);
     }
 
-    /** Confirms the end of a deleted pod and forgets it. */
+    /** Completes the deletion of a terminated pod and removes its worker. */
     private void finish(PodWorker worker) {
         boolean deleted = worker.pod().path("metadata").has("deletionTimestamp");
         if (deleted && !worker.isGone() && !api.confirmEnd(worker)) {
@@ -253,7 +254,7 @@ public final class Kubelet implements AutoCloseable {
             try {
                 worker.removeVolumes();
             } catch (IOException e) {
-                LOG.warn("volumes of {} could not be removed: {}", worker.key(), e.getMessage());
+                LOG.warn("failed to remove the volumes of pod {}: {}", worker.key(), e.getMessage());
             }
             syncIfConnected();
         }
@@ -278,13 +279,16 @@ public final class Kubelet implements AutoCloseable {
         published = List.of();
     }
 
-    /** The JVM ends and this was not closed: pods still get their time, and none outlives the JVM. */
+    /**
+     * Shutdown hook for a kubelet that was not closed. Gives pods their grace period, then kills them so that none
+     * outlives the JVM.
+     */
     private void endWithTheJvm() {
         stopping = true;
         try {
             thread.join(config.shutdownGrace().plusSeconds(5));
         } catch (InterruptedException e) {
-            LOG.debug("interrupted while the JVM ends");
+            LOG.debug("interrupted during JVM shutdown");
         }
         killAll();
     }
@@ -293,7 +297,7 @@ public final class Kubelet implements AutoCloseable {
         published.forEach(pod -> pod.process().toHandle().destroyForcibly());
     }
 
-    /** Ends every process, in an orderly way first. */
+    /** Stops all pods with SIGTERM, then with SIGKILL after the grace period. */
     @Override
     public void close() throws IOException {
         stopping = true;
@@ -307,7 +311,7 @@ public final class Kubelet implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(lastResort);
         } catch (IllegalStateException e) {
-            LOG.debug("closed while the JVM shuts down");
+            LOG.debug("kubelet closed during JVM shutdown");
         }
     }
 }

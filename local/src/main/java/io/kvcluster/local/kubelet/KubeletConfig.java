@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * @param folder for everything the kubelet keeps: addresses, process table, logs, volumes of pods
- * @param java the program that runs images
- * @param images the programs for container images; the first that fits counts
- * @param shutdownGrace how long processes may take to end when the kubelet is closed
- * @param experiments every process gets a fault file, named by the variable {@code KV_EXPERIMENT_FILE}
+ * Configuration of the kubelet.
+ *
+ * @param folder directory for pod addresses, the process table, logs and ephemeral volumes
+ * @param java the {@code java} executable that runs pods
+ * @param images the Java program for each container image; the first match is used
+ * @param shutdownGrace time that processes have to exit when the kubelet is closed
+ * @param experiments gives each process a fault file, whose path is in {@code KV_EXPERIMENT_FILE}
  */
 public record KubeletConfig(
         Path folder,

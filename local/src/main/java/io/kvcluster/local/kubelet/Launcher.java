@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** How a container becomes a process: the command line of its image, memory flags of its limit, its environment. */
+/**
+ * Builds the process for a container: the image's command line, JVM memory flags derived from the memory limit, and the
+ * environment.
+ */
 final class Launcher {
     private static final long MIB = 1 << 20;
     private static final long DEFAULT_HEAP_MIB = 192;
@@ -20,7 +23,7 @@ final class Launcher {
     private static final int DIRECT_ARENAS = 2;
     private static final List<String> INHERITED = List.of("PATH", "HOME", "LANG", "LC_ALL", "TZ", "JAVA_HOME", "USER");
 
-    /** As the image's entry point does. */
+    /** Variable with additional JVM flags, as in the image's entry point. */
     private static final String MORE_FLAGS = "JAVA_OPTS";
 
     private final Path java;
@@ -33,14 +36,18 @@ final class Launcher {
         this.faults = faults;
     }
 
-    /** @throws ContainerStartException when the image is unknown or the container asks for something that a process cannot have */
+    /**
+     * @throws ContainerStartException if the image is unknown or the container uses a feature that local mode does not
+     *     support
+     */
     ProcessBuilder prepare(
             JsonNode pod, JsonNode container, String podIp, Map<String, Path> mounts, ObjectCache objects)
             throws ContainerStartException {
         ImageCommand image = image(Json.text(container, "image"));
         if (!container.path("command").isEmpty()) {
             throw new ContainerStartException(
-                    "CreateContainerError", "local mode runs the image's own program; command cannot be given");
+                    "CreateContainerError",
+                    "local mode does not support overriding the image's command; remove the container's command field");
         }
         Map<String, String> given = ContainerEnvironment.of(pod, container, podIp, objects);
         List<String> command = new ArrayList<>();
@@ -73,11 +80,11 @@ final class Launcher {
         }
         throw new ContainerStartException(
                 "ErrImagePull",
-                "local mode has no program for image \"" + name + "\"; it knows "
+                "local mode cannot run image \"" + name + "\"; supported images: "
                         + images.stream().map(ImageCommand::image).toList());
     }
 
-    /** The split of a container's memory that the image's entry point makes too: 40 % heap, 15 % direct memory, and fixed bounds. */
+    /** Splits the memory limit as the image's entry point does: 40% heap and 15% direct memory, within fixed bounds. */
     static List<String> memoryFlags(String limit) {
         long heap = DEFAULT_HEAP_MIB;
         long direct = DEFAULT_DIRECT_MIB;

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The output of pods: two files for each pod, of the running process and of the one before. A thread for each process copies
- * its output, with a timestamp before each line; a log that grows beyond its limit begins anew.
+ * Stores two log files per pod, for the current and the previous process. One thread per process copies the output and
+ * prefixes each line with a timestamp. A file that exceeds the size limit is truncated.
  */
 final class LogFiles implements PodLogs {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
@@ -42,7 +42,7 @@ final class LogFiles implements PodLogs {
         return folder.resolve(namespace + "_" + pod).resolve(previous ? "previous.log" : "current.log");
     }
 
-    /** Begins the log of a new process; that of the last one becomes the previous log. */
+    /** Starts capturing the output of a new process. The current log becomes the previous log. */
     void follow(String namespace, String pod, Process process) throws IOException {
         Path file = current(namespace, pod, false);
         Files.createDirectories(file.getParent());
@@ -85,7 +85,7 @@ final class LogFiles implements PodLogs {
                 write(out, line, length);
             }
         } catch (IOException e) {
-            LOG.debug("log {} ends: {}", file, e.getMessage());
+            LOG.debug("stopped writing log {}: {}", file, e.getMessage());
         }
     }
 

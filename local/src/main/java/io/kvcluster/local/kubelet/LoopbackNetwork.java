@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The loopback addresses of one local cluster: a /24 of 127.0.0.0/8 that no other local cluster of this machine uses, and in
- * it one address for each pod name, for ever. A listening socket on the network's first address is the claim to it. Used by
- * one thread.
+ * Allocates pod addresses from a /24 in 127.0.0.0/8 that no other local cluster on this machine uses. A listening
+ * socket on the network's first address reserves the network. Each pod name keeps its address across restarts, and
+ * addresses are never reused. Not thread-safe.
  */
 final class LoopbackNetwork implements AutoCloseable {
     static final int CLAIM_PORT = 50050;
@@ -34,7 +34,7 @@ final class LoopbackNetwork implements AutoCloseable {
         this.state = state;
     }
 
-    /** @throws IOException when no network is free, or the file cannot be read or written */
+    /** @throws IOException if no network is free, or the file cannot be read or written */
     static LoopbackNetwork open(Path file, RandomGenerator random) throws IOException {
         ObjectNode state = Json.object();
         if (Files.exists(file) && Json.parse(Files.readAllBytes(file)) instanceof ObjectNode known) {
@@ -49,7 +49,7 @@ final class LoopbackNetwork implements AutoCloseable {
                     loopback.save();
                     return loopback;
                 } catch (java.net.BindException e) {
-                    state = Json.object(); // another cluster uses it: all pods move
+                    state = Json.object(); // Another cluster uses this network, so all pods get new addresses.
                 }
             }
             state.put("network", "127." + (64 + random.nextInt(63)) + "." + random.nextInt(255));
@@ -57,7 +57,7 @@ final class LoopbackNetwork implements AutoCloseable {
         throw new IOException("no free loopback network found in " + ATTEMPTS + " attempts");
     }
 
-    /** The address of a pod, given to it when it is first asked for. */
+    /** Returns the pod's address, allocating one on first use. */
     String address(String namespace, String pod) {
         ObjectNode addresses = Json.child(state, "addresses");
         String key = namespace + "/" + pod;
@@ -81,8 +81,9 @@ final class LoopbackNetwork implements AutoCloseable {
                 return host;
             }
         }
-        throw new IllegalStateException("all " + (LAST_HOST - FIRST_HOST + 1) + " pod addresses are given away;"
-                + " delete the folder of the local cluster to begin anew");
+        throw new IllegalStateException("all " + (LAST_HOST - FIRST_HOST + 1)
+                + " pod addresses are allocated; to start over, delete the state directory of the local cluster"
+                + " (this deletes its data)");
     }
 
     private void save() throws IOException {

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The ConfigMaps, Secrets and volumes that pods refer to, as last read; they stay while the API server is away. Used by one thread. */
+/**
+ * Caches the ConfigMaps, Secrets and volumes that pods refer to, so that pods can restart while the API server is down.
+ * Not thread-safe.
+ */
 final class ObjectCache {
     private Map<PodKey, ObjectNode> configMaps = Map.of();
     private Map<PodKey, ObjectNode> secrets = Map.of();
@@ -40,7 +43,7 @@ final class ObjectCache {
         return all;
     }
 
-    /** Whether a ConfigMap or Secret changed since the last call. */
+    /** Returns whether a ConfigMap or Secret has changed since the last call. */
     boolean takeChanged() {
         boolean was = changed;
         changed = false;
@@ -55,7 +58,7 @@ final class ObjectCache {
         return Optional.ofNullable(secrets.get(new PodKey(namespace, name)));
     }
 
-    /** The folder of a bound volume claim; empty while it is not bound. */
+    /** Returns the directory of a PVC, or empty if the PVC is not bound. */
     Optional<String> claimFolder(String namespace, String name) {
         return Optional.ofNullable(claimFolders.get(new PodKey(namespace, name)));
     }

@@ -7,11 +7,11 @@ import io.kvcluster.kubeapi.json.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Makes the status of a pod from the state of its worker. */
+/** Builds a pod's status from the state of its worker. */
 final class PodStatus {
     private PodStatus() {}
 
-    /** The times of unchanged conditions stay. */
+    /** Unchanged conditions keep their transition times. */
     static ObjectNode of(PodWorker worker, Instant now) {
         ObjectNode old = worker.pod().path("status") instanceof ObjectNode found ? found : Json.object();
         ObjectNode status = Json.object();

@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pod, from the first start of its process to the end of the last. {@link #step} looks at the process and the clock and
- * takes the next action when it is due; it never waits. Owned by the kubelet's thread.
+ * Manages the lifecycle of one pod, including restarts. {@link #step} checks the process and the clock and performs any
+ * action that is due, without blocking. Confined to the kubelet thread.
  */
 final class PodWorker {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
@@ -33,7 +33,7 @@ final class PodWorker {
     private boolean gone;
     private boolean over;
 
-    /** When a process that has to end is sent SIGTERM, and when SIGKILL. */
+    /** Deadlines for sending SIGTERM and SIGKILL to a terminating process. */
     private record Ending(Instant terminateAt, Instant killAt, boolean terminated) {}
 
     PodWorker(ObjectNode pod, String address, WorkerContext context, Path folder) {
@@ -72,7 +72,7 @@ final class PodWorker {
         return ready && container.running().isPresent() && ending == null;
     }
 
-    /** Whether the pod's last process has ended and none will follow. */
+    /** Returns whether the pod's process has exited and will not be restarted. */
     boolean isOver() {
         return over;
     }
@@ -89,7 +89,7 @@ final class PodWorker {
         pod = newest;
     }
 
-    /** The pod's object is gone: its process ends at once. */
+    /** Records that the pod object no longer exists. The next step kills the process without a grace period. */
     void vanish() {
         gone = true;
     }
@@ -110,7 +110,10 @@ final class PodWorker {
         return gone || pod.path("metadata").has("deletionTimestamp");
     }
 
-    /** @param powered whether the machine under the pod is on; while it is off no process starts and a deleted pod stays */
+    /**
+     * @param powered false during a simulated power failure, when no process starts and a deleted pod stays in
+     *     Terminating
+     */
     void step(Instant now, boolean powered) {
         if (over) {
             return;
@@ -121,7 +124,7 @@ final class PodWorker {
         } else if (running.isPresent()) {
             watch(running.get(), now);
         } else if (!powered && !gone) {
-            container.waits("MachineOff", "the machine under this pod is switched off", now);
+            container.waits("MachineOff", "the pod's machine is powered off", now);
         } else if (mustEnd()) {
             over = true;
         } else if (container.mayStart(now)) {
@@ -141,8 +144,7 @@ final class PodWorker {
         if (mustEnd() || !again) {
             over = true;
         } else {
-            context.events()
-                    .report(pod, false, "BackOff", "Container ended with exit code " + code + ", starting it again");
+            context.events().report(pod, false, "BackOff", "Container exited with code " + code + ", restarting it");
         }
     }
 
@@ -166,7 +168,7 @@ final class PodWorker {
                 Json.at(pod, "metadata", "deletionGracePeriodSeconds").asLong(30));
     }
 
-    /** Only the sleep of a preStop hook can be kept: there is nothing in which a command could run. */
+    /** Only {@code sleep} preStop hooks are supported, because there is no container to run a command in. */
     private Duration preStop() {
         long seconds = Json.at(containerSpec(), "lifecycle", "preStop", "sleep", "seconds")
                 .asLong(0);
@@ -181,7 +183,7 @@ final class PodWorker {
 
     private void carryOutEnd(Container.Running running, Ending end, Instant now) {
         if (!end.terminated() && !now.isBefore(end.terminateAt())) {
-            // Not Process.destroy: that also closes the streams, and the last words would be lost.
+            // Avoid Process.destroy, which also closes the streams and would lose the final log lines.
             running.process().toHandle().destroy();
             ending = new Ending(end.terminateAt(), end.killAt(), true);
         }
@@ -190,7 +192,7 @@ final class PodWorker {
         }
     }
 
-    /** Ends the process in the pod's own time, without its preStop hook: the whole cluster goes down. */
+    /** Starts graceful termination for cluster shutdown, skipping the preStop hook. */
     void shutDown(Instant now, Duration longest) {
         gone = false;
         container.running().ifPresent(running -> {
@@ -201,12 +203,12 @@ final class PodWorker {
         });
     }
 
-    /** A frozen process could not end in its own time. */
+    /** A suspended process cannot handle SIGTERM. */
     private void resumeFrozen(Process process) {
         try {
             Signals.resume(process);
         } catch (IllegalStateException e) {
-            context.events().report(pod, true, "Killing", "the process ended meanwhile");
+            context.events().report(pod, true, "Killing", "Container has already exited");
         }
     }
 
@@ -241,7 +243,8 @@ final class PodWorker {
         if (Json.at(pod, "spec", "containers").size() != 1
                 || !Json.at(pod, "spec", "initContainers").isEmpty()) {
             throw new ContainerStartException(
-                    "CreateContainerError", "local mode runs pods of exactly one container without init containers");
+                    "CreateContainerError",
+                    "local mode supports only pods with exactly one container and no init containers");
         }
     }
 

@@ -5,9 +5,9 @@ import io.kvcluster.kubeapi.json.Json;
 import java.time.Duration;
 
 /**
- * One probe of a container.
+ * Settings of a container probe.
  *
- * @param http whether it is an HTTP GET; otherwise it only connects
+ * @param http true for an HTTP GET probe, false for a TCP probe
  */
 record ProbeSpec(
         boolean http,
@@ -19,12 +19,13 @@ record ProbeSpec(
         int failureThreshold,
         int successThreshold) {
 
-    /** @throws ContainerStartException when the probe is of a kind that a process cannot have here */
+    /** @throws ContainerStartException if the probe type is not supported or its named port does not exist */
     static ProbeSpec of(JsonNode probe, JsonNode container) throws ContainerStartException {
         boolean http = probe.has("httpGet");
         if (!http && !probe.has("tcpSocket")) {
             throw new ContainerStartException(
-                    "CreateContainerConfigError", "local mode knows httpGet and tcpSocket probes, not " + probe);
+                    "CreateContainerConfigError",
+                    "local mode supports only httpGet and tcpSocket probes, got " + probe);
         }
         JsonNode target = probe.path(http ? "httpGet" : "tcpSocket");
         return new ProbeSpec(
@@ -48,6 +49,6 @@ record ProbeSpec(
             }
         }
         throw new ContainerStartException(
-                "CreateContainerConfigError", "the probe's port " + port + " is no port of the container");
+                "CreateContainerConfigError", "probe port " + port + " does not match any named port of the container");
     }
 }

@@ -2,7 +2,7 @@ package io.kvcluster.local.kubelet;
 
 import java.time.Instant;
 
-/** How one probe of a running container stands. Owned by the kubelet's thread. */
+/** Schedule and recent results of one probe of a running container. Confined to the kubelet thread. */
 final class ProbeState {
     private final ProbeSpec spec;
     private Instant next;
@@ -20,7 +20,7 @@ final class ProbeState {
         return spec;
     }
 
-    /** Whether the probe has to be sent now; then it counts as sent. */
+    /** Returns whether the probe is due and, if so, marks it as in flight. */
     boolean isDue(Instant now) {
         if (underWay || now.isBefore(next)) {
             return false;

@@ -9,15 +9,17 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.function.Consumer;
 
-/** Carries out probes, each on a virtual thread. */
+/** Runs each probe on a virtual thread. */
 final class Prober implements AutoCloseable {
-    /** How a probe ended; the message says why it failed. */
+    /** Result of a probe. The message describes a failure. */
     record Result(boolean success, String message) {}
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /** Probes once and hands over the result, from another thread, within about the probe's timeout. */
+    /**
+     * Runs the probe once and passes the result to the callback on another thread, within about the probe's timeout.
+     */
     void probe(ProbeSpec probe, String address, Consumer<Result> whenDone) {
         Thread.ofVirtual().name("probe-" + address).start(() -> whenDone.accept(run(probe, address)));
     }

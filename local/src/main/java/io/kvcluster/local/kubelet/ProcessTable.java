@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which processes are ours, on disk: a file for each pod with the process id, its start time in clock ticks and the boot it
- * happened in. The three together name one process for ever, so that a reused process id is never taken for ours.
+ * Records on disk the processes that this cluster started. Each pod has a file with the PID, the start time in clock
+ * ticks and the boot ID. Together these identify a process uniquely, so a reused PID is never mistaken for a pod.
  */
 public final class ProcessTable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessTable.class);
-    private static final int START_TIME_FIELD = 19; // of /proc/PID/stat, counted after the name in parentheses
+    private static final int START_TIME_FIELD = 19; // Index in /proc/PID/stat, counted after the command name.
     private static final long KILL_SECONDS = 10;
 
     private final Path folder;
@@ -32,7 +32,7 @@ public final class ProcessTable {
         this.folder = folder;
     }
 
-    /** Notes a process under a name such as {@code namespace/pod}. */
+    /** Records a process under a name such as {@code namespace/pod}. */
     public void record(String pod, ProcessHandle process) throws IOException {
         ObjectNode entry = Json.object()
                 .put("pod", pod)
@@ -51,7 +51,7 @@ public final class ProcessTable {
         try {
             Files.deleteIfExists(file(pod));
         } catch (IOException e) {
-            LOG.warn("{} could not be removed: {}", file(pod), e.getMessage());
+            LOG.warn("failed to remove {}: {}", file(pod), e.getMessage());
         }
     }
 
@@ -59,7 +59,7 @@ public final class ProcessTable {
         return folder.resolve(pod.replace('/', '_') + ".json");
     }
 
-    /** The living process of a pod ({@code namespace/name}), if it is still the one that was started. */
+    /** Returns the recorded process of a pod ({@code namespace/name}) if it is still running. */
     public Optional<ProcessHandle> find(String pod) throws IOException {
         try {
             return living(Json.parse(Files.readAllBytes(file(pod))));
@@ -85,7 +85,7 @@ public final class ProcessTable {
         return same ? ProcessHandle.of(pid) : Optional.empty();
     }
 
-    /** Kills the processes that a killed earlier run left behind; returns their number. */
+    /** Kills processes left by an earlier run that was killed, and returns their number. */
     int killStale() throws IOException {
         if (!Files.isDirectory(folder)) {
             return 0;
@@ -111,13 +111,13 @@ public final class ProcessTable {
         try {
             process.onExit().get(KILL_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException | java.util.concurrent.ExecutionException e) {
-            throw new IOException("process " + process.pid() + " of an earlier run does not end after SIGKILL", e);
+            throw new IOException("process " + process.pid() + " from an earlier run did not exit after SIGKILL", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** When a process started, in clock ticks since boot; empty when there is none. */
+    /** Returns the start time of a process in clock ticks since boot, or the empty string if it does not exist. */
     private static String startTicks(long pid) {
         try {
             String stat = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);

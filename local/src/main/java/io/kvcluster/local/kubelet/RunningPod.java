@@ -2,6 +2,6 @@ package io.kvcluster.local.kubelet;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** A pod with a living process, as others see it. The object is the pod as last known, not to be changed. */
+/** Snapshot of a pod with a running process. {@code pod} is the last known object and must not be modified. */
 public record RunningPod(
         String namespace, String name, String address, boolean ready, ObjectNode pod, Process process) {}

@@ -5,7 +5,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/** Signals that {@link ProcessHandle} does not know, by the C library's {@code kill}. Linux. */
+/** Sends signals that {@link ProcessHandle} does not support, using {@code kill(2)}. Linux only. */
 final class Signals {
     private static final int SIGCONT = 18;
     private static final int SIGSTOP = 19;
@@ -16,7 +16,7 @@ final class Signals {
 
     private Signals() {}
 
-    /** Freezes a process until {@link #resume}. */
+    /** Suspends a process until {@link #resume}. */
     static void pause(Process process) {
         send(process, SIGSTOP);
     }
@@ -29,7 +29,7 @@ final class Signals {
         try {
             int result = (int) KILL.invokeExact((int) process.pid(), signal);
             if (result != 0) {
-                throw new IllegalStateException("signal " + signal + " could not be sent to process " + process.pid());
+                throw new IllegalStateException("failed to send signal " + signal + " to process " + process.pid());
             }
         } catch (RuntimeException | Error e) {
             throw e;

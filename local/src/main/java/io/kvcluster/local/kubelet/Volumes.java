@@ -21,22 +21,23 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The folders that stand for a pod's volumes. A process cannot be given mounts without privileges, so where the pod's
- * environment and arguments name a mount path, they are rewritten to the folder.
+ * Provides a directory for each volume of a pod. Mounting requires privileges, so mount paths in the pod's environment
+ * and arguments are rewritten to these directories.
  */
 final class Volumes {
     private final Path folder;
 
-    /** @param folder for volumes that live as long as the pod */
+    /** @param folder parent directory of the pod's ephemeral volumes */
     Volumes(Path folder) {
         this.folder = folder;
     }
 
     /**
-     * Prepares every volume of the pod.
+     * Prepares all volumes of the pod.
      *
-     * @return the folder of each mount path of the container
-     * @throws ContainerStartException when a claim is not bound yet, an object is missing, or the kind of volume is not known
+     * @return the directory for each mount path of the container
+     * @throws ContainerStartException if a PVC is not bound yet, a referenced object is missing, or a volume type is
+     *     not supported
      */
     Map<String, Path> prepare(JsonNode pod, JsonNode container, ObjectCache objects)
             throws ContainerStartException, IOException {
@@ -72,19 +73,20 @@ final class Volumes {
         } else if (!volume.has("emptyDir")) {
             throw new ContainerStartException(
                     "CreateContainerConfigError",
-                    "volume " + name + ": local mode knows emptyDir, configMap, secret and persistentVolumeClaim");
+                    "volume " + name
+                            + ": local mode supports only emptyDir, configMap, secret and persistentVolumeClaim");
         }
         return path;
     }
 
-    /** Writes changed ConfigMaps and Secrets again; call it when one of them changed. */
+    /** Updates the files of ConfigMap and Secret volumes. Call it after one of those objects has changed. */
     void refresh(JsonNode pod, ObjectCache objects) throws IOException {
         for (JsonNode volume : Json.at(pod, "spec", "volumes")) {
             if (volume.has("configMap") || volume.has("secret")) {
                 try {
                     write(PodKey.of(pod), volume, folder.resolve(Json.text(volume, "name")), objects);
                 } catch (ContainerStartException e) {
-                    // The object is gone: a running container keeps the files it has, as with a real kubelet.
+                    // The object was deleted. As in Kubernetes, a running container keeps its files.
                 }
             }
         }
@@ -140,7 +142,7 @@ final class Volumes {
         }
     }
 
-    /** A reader sees the old or the new content, never a part. */
+    /** Replaces the file atomically, so that readers never see partial content. */
     private static void replace(Path file, byte[] content) throws IOException {
         if (Files.exists(file) && Arrays.equals(Files.readAllBytes(file), content)) {
             return;
@@ -150,7 +152,7 @@ final class Volumes {
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Removes the volumes that live as long as the pod. */
+    /** Deletes the pod's ephemeral volumes. */
     void remove() throws IOException {
         if (!Files.exists(folder)) {
             return;
@@ -163,7 +165,7 @@ final class Volumes {
         }
     }
 
-    /** A value with a leading mount path replaced by its folder; the longest mount path counts. */
+    /** Replaces a leading mount path in the value with its directory. The longest matching mount path wins. */
     static String rewrite(String value, Map<String, Path> mounts) {
         for (Map.Entry<String, Path> mount : mounts.entrySet()) {
             String path = mount.getKey();

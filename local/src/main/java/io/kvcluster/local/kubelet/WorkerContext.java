@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.function.Consumer;
 
 /**
- * The parts of the kubelet that the workers of all pods share.
+ * Kubelet components shared by all pod workers.
  *
- * @param kubeletThread runs a task on the kubelet's thread, soon
+ * @param kubeletThread queues a task for the kubelet thread
  */
 record WorkerContext(
         Launcher launcher,
@@ -17,7 +17,7 @@ record WorkerContext(
         PodEvents events,
         Consumer<Runnable> kubeletThread) {
 
-    /** Writes an event about a pod, if an API server is connected. */
+    /** Records an event for a pod if an API server is connected. */
     @FunctionalInterface
     interface PodEvents {
         void report(ObjectNode pod, boolean normal, String reason, String message);

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens on a loopback port and forwards each connection to one of the targets of the moment, in turn; a target that does
- * not take it is passed over. With no target, connections are closed at once. Two virtual threads for each connection.
+ * Listens on a loopback port and forwards connections round-robin to the current targets, skipping unreachable ones. If
+ * no target is reachable, the connection is closed immediately. Each connection uses two virtual threads.
  */
 public final class Forwarder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
@@ -43,8 +43,8 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /**
-     * @param port 0 takes a free one
-     * @throws IOException when the port is taken
+     * @param port 0 selects a free port
+     * @throws IOException if the port is in use
      */
     public static Forwarder start(int port, Supplier<List<InetSocketAddress>> targets) throws IOException {
         ServerSocket listener = new ServerSocket();
@@ -73,7 +73,7 @@ public final class Forwarder implements AutoCloseable {
                 }
             } catch (IOException e) {
                 if (!listener.isClosed()) {
-                    LOG.warn("port {}: {}", port(), e.getMessage());
+                    LOG.warn("failed to accept a connection on port {}: {}", port(), e.getMessage());
                 }
             }
         }
@@ -91,7 +91,7 @@ public final class Forwarder implements AutoCloseable {
             back.join();
             open.remove(target);
         } catch (IOException e) {
-            LOG.debug("connection not forwarded: {}", e.getMessage());
+            LOG.debug("failed to forward a connection: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -113,10 +113,10 @@ public final class Forwarder implements AutoCloseable {
                 socket.close();
             }
         }
-        throw new IOException("none of " + all.size() + " ready pods takes the connection");
+        throw new IOException("none of the " + all.size() + " ready pods accepted the connection");
     }
 
-    /** Copies until the end or an error; then the receiver is told that nothing more comes. */
+    /** Copies until end of stream, then half-closes the destination. Closes both sockets on error. */
     private static void copy(Socket from, Socket to) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try {
@@ -138,7 +138,7 @@ public final class Forwarder implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.debug("closing: {}", e.getMessage());
+            LOG.debug("failed to close a socket: {}", e.getMessage());
         }
     }
 

@@ -47,15 +47,17 @@ class LocalMainTest {
     void aPortThatIsNoneIsNamed() {
         Answer answer = kvLocal("up", dir(), "--http-port", "99999", "--node-class-path", "x");
         assertThat(answer.code()).isEqualTo(1);
-        assertThat(answer.err()).contains("http port 99999: must be 0 (any free one) to 65535");
+        assertThat(answer.err())
+                .contains("http port 99999 is invalid: must be between 0 and 65535 (0 selects a free port)");
     }
 
     @Test
     void whatNeedsARunningClusterSaysSo() {
-        assertThat(kvLocal("status", dir()).err()).contains("no local cluster runs in " + folder);
-        assertThat(kvLocal("logs", dir(), "demo-0").err()).contains("no local cluster runs in " + folder);
-        assertThat(kvLocal("kill", dir(), "demo-0").err()).contains("no process of pod \"demo-0\"");
-        assertThat(kvLocal("down", dir())).isEqualTo(new Answer(0, "no local cluster runs in " + folder + "\n", ""));
+        assertThat(kvLocal("status", dir()).err()).contains("no local cluster is running in " + folder);
+        assertThat(kvLocal("logs", dir(), "demo-0").err()).contains("no local cluster is running in " + folder);
+        assertThat(kvLocal("kill", dir(), "demo-0").err()).contains("pod \"demo-0\" is not running");
+        assertThat(kvLocal("down", dir()))
+                .isEqualTo(new Answer(0, "no local cluster is running in " + folder + "\n", ""));
     }
 
     @Test
@@ -91,7 +93,7 @@ class LocalMainTest {
             assertThat(kvLocal("logs", dir(), "none").err()).contains("pods \"none\" not found");
 
             Answer down = kvLocal("down", dir());
-            assertThat(down.out()).contains("stopped; the data is in " + folder);
+            assertThat(down.out()).contains("Stopped. Data is kept in " + folder);
             assertThat(up.isAlive()).isFalse();
             assertThat(folder.resolve("processes"))
                     .satisfiesAnyOf(

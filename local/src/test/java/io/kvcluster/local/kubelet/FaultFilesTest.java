@@ -80,7 +80,7 @@ class FaultFilesTest {
     void withoutExperimentsNothingCanBeMadeToSuffer() throws Exception {
         Process process = new ProcessBuilder(JAVA.toString(), "-version").start();
         assertThatThrownBy(() -> FaultFiles.in(folder, false).inject(pod(process, true), Map.of()))
-                .hasMessageContaining("not started for experiments");
+                .hasMessageContaining("fault injection is not enabled");
         process.destroyForcibly();
     }
 
