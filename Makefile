@@ -4,29 +4,31 @@ SHELL := /bin/bash
 JAVA_HOME := $(shell build/jdk25)
 export JAVA_HOME
 MVN := mvn
-# Maven's own libraries would make every build begin with warnings of JDK 25.
+# Suppresses the JDK 25 warnings that Maven's own libraries cause.
 export MAVEN_OPTS := $(MAVEN_OPTS) --sun-misc-unsafe-memory-access=allow
 
+# Help syntax: "##@ Heading", "target: ## Description", and "#> VARIABLE=example  meaning" (two spaces) below a target.
 .PHONY: help
-help: ## this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+help: ## Show this help
+	@awk '/^##@ / { printf "\n%s\n", substr($$0, 5) } \
+	  /^[a-z0-9-]+:.*## / { printf "  %-18s %s\n", substr($$0, 1, index($$0, ":") - 1), substr($$0, index($$0, "## ") + 3) } \
+	  /^#> / { split(substr($$0, 4), part, "  "); printf "  %-18s   %s: %s\n", "", part[1], part[2] }' $(MAKEFILE_LIST)
+
+# Lets a target that names its tests run them regardless of their tags. pom.xml defines the tags.
+ALL_TAGS = -Dtest.groups.excluded=
 
 .PHONY: jdk
 jdk:
 	@build/jdk25 > /dev/null
 
-.PHONY: test
-test: linux jdk ## every layer that needs no cluster and no Docker (mvn verify)
-	$(MVN) verify
-
 .PHONY: maven
 maven: jdk
 	@command -v $(MVN) > /dev/null || { echo "kvcluster needs Maven 3.8 or newer. Debian and Ubuntu: sudo apt-get install maven" >&2; exit 1; }
 
-# Maven's own lines but those that name a module or a fault would hide how far it is.
+# Prints only module names and errors, so that the progress is visible.
 .PHONY: package
 package: maven
-	@[ -f local/target/local.jar ] || echo "first build: about 2 minutes on two idle cores, and as long as Maven fetches its libraries (some 250 MB) the first time"
+	@[ -f local/target/local.jar ] || echo "The first build takes about 2 minutes on two idle cores, plus the download of about 250 MB of libraries."
 	@set -o pipefail; $(MVN) package -DskipTests -Dstyle.color=never | \
 	  awk '/^\[INFO\] Building .*\[[0-9]+\/[0-9]+\]$$/ { print "building " $$3, $$NF; fflush() } /^\[ERROR\]/ { print; fflush() }'
 	@build/kv-cache
@@ -35,12 +37,21 @@ package: maven
 linux:
 	@[ "$$(uname -s)" = Linux ] || { echo "local mode requires Linux, but this is $$(uname -s). Use a Linux VM or container, or install the chart on Kubernetes." >&2; exit 1; }
 
+##@ Run and install
+
 .PHONY: run
-run: linux package ## the whole product on this machine: Kubernetes API, operator, three storage nodes (RUN="--http-port 9090 ..." for options)
+run: linux package ## Start a local cluster: Kubernetes API, operator and three nodes
+#> RUN="--http-port 9090"  options for "kv local up"
 	@bin/kv local up --example examples/three-zones.yaml $(RUN) || [ $$? -eq 130 ] # Ctrl-C
 
+.PHONY: dashboards
+dashboards: ## Start Prometheus and Grafana for the cluster of "make run"
+#> SERVER=localhost:8080  HTTP address of a node
+#> OPERATOR=host:port  HTTP address of the operator
+	@build/dashboards
+
 .PHONY: java-client
-java-client: jdk ## the Java client with its sources into ~/.m2, and examples/java-client built against it
+java-client: jdk ## Install the Java client into ~/.m2 and build examples/java-client
 	$(MVN) -q install -DskipTests -pl client -am
 	$(MVN) -q -f examples/java-client package
 
@@ -48,88 +59,67 @@ VERSION = $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 DIST = target/kvcluster-$(VERSION)
 
 .PHONY: dist
-dist: package ## one archive with kv, the one-machine mode and the chart, for machines with only a JDK 25
+dist: package ## Build an archive with kv, local mode and the chart (runs on any JDK 25)
 	@build/dist $(DIST)
 	@tar -czf $(DIST).tar.gz -C target kvcluster-$(VERSION)
 	@rm -rf $(DIST); ls -sh $(DIST).tar.gz
 
 .PHONY: dist-check
-dist-check: dist ## unpacks the archive elsewhere and does the main job there
+dist-check: dist ## Unpack the archive elsewhere and smoke-test it
 	@build/dist-check $(DIST).tar.gz
 
 PREFIX ?= /usr/local
 .PHONY: install
-install: package ## the same below PREFIX=/usr/local, with kv in its bin
+install: package ## Install kv and local mode under PREFIX
+#> PREFIX=/usr/local  installation directory
 	@build/dist "$(DESTDIR)$(PREFIX)/lib/kvcluster"
 	@mkdir -p "$(DESTDIR)$(PREFIX)/bin"
 	@for command in bin/*; do ln -sf "../lib/kvcluster/$$command" "$(DESTDIR)$(PREFIX)/$$command"; done
 	@echo "installed; try: $(PREFIX)/bin/kv local up"
 
+##@ Develop
+
 .PHONY: fmt
-fmt: jdk ## format the sources
+fmt: jdk ## Format the sources
 	$(MVN) -q spotless:apply
 
 .PHONY: check
-check: jdk ## compile with all static checks, verify the format; no tests
+check: jdk ## Compile with static checks and verify formatting, without tests
 	$(MVN) -q verify -DskipTests
 
 .PHONY: crds
-crds: jdk ## generate the CRD from the records
-	$(MVN) -q test -pl crds -Dtest=CrdDriftTest -Dkvcluster.crds.write=true
+crds: jdk ## Regenerate the CRD from the Java records
+	$(MVN) -q test -pl crds -Dtest=CrdDriftTest $(ALL_TAGS) -Dkvcluster.crds.write=true
+
+.PHONY: docs
+docs: jdk ## Regenerate the reference pages in docs/reference
+	$(MVN) -q test -pl e2e -am '-Dtest=io/kvcluster/e2e/docs/*Test' $(ALL_TAGS) -Dsurefire.failIfNoSpecifiedTests=false -Dkvcluster.docs.write=true
+
+##@ Test
+
+.PHONY: test
+test: linux jdk ## Run the static checks, unit and integration tests, and short scenarios
+	$(MVN) verify -De2e.history.seconds=10 -De2e.strong.seconds=10
+
+# Maven must also build the modules that MODULE depends on. This file excludes their tests.
+OTHER_TESTS = $(CURDIR)/target/other-tests.txt
+
+.PHONY: test-unit
+test-unit: jdk ## Run only the fast unit tests
+#> MODULE=storage-node  only the module in this directory
+#> TEST=HistoryTest  only these tests (Class or Class#method), even if tagged slow
+	@mkdir -p target; find . -path '*/src/test/java/*Test.java' -not -path './$(MODULE:/=)/src/*' | sed 's|.*/src/test/java/||' > $(OTHER_TESTS)
+	$(MVN) test $(if $(MODULE),-pl $(MODULE) -am -Dsurefire.excludesFile=$(OTHER_TESTS)) \
+	  $(if $(TEST),'-Dtest=$(TEST)' $(ALL_TAGS) -Dsurefire.failIfNoSpecifiedTests=false,'-Dtest.groups.excluded=slow | lengthy | timing')
 
 .PHONY: mutation
-mutation: jdk ## mutation score of versions, log recovery, planner and Raft: at least 80 % each (85 % of Raft), or it fails (PIT; reports in target/mutation)
+mutation: jdk ## Run PIT mutation tests; requires 80%, and 85% for Raft (target/mutation)
 	$(MVN) -q -Pmutation -pl storage-node,operator,raft -am process-test-classes
 
 .PHONY: torture
-torture: jdk ## the crash tests at full length: 100 kill -9 of a writing process
-	$(MVN) -pl storage-node -am test -Dtest='StoreKillTest,StorePowerCutTest' -Dkills=100 -Dsurefire.failIfNoSpecifiedTests=false
+torture: jdk ## Run the storage crash tests at full length (100 kills)
+	$(MVN) -pl storage-node -am test -Dtest='StoreKillTest,StorePowerCutTest' -Dkills=100 $(ALL_TAGS) -Dsurefire.failIfNoSpecifiedTests=false
 
-.PHONY: bench
-bench: package ## three nodes and a load on this machine: rates, latencies, CPU and allocations per operation, memory (BENCH="30 20": seconds of warm-up and duration)
-	@build/bench $(BENCH)
-
-.PHONY: bench-start
-bench-start: package ## a cluster under full load from its first moment: operations in the first minute beside the warm rate (BENCH="2 240", OTHER=folder of another built checkout, in turn)
-	@OTHER=$(OTHER) build/bench-start $(BENCH)
-
-.PHONY: bench-peers
-bench-peers: package ## this store beside etcd and Redis, in turn, one load for all; docs/results/peers.md (BENCH="20 3": runs and seconds; LED=2: with a single leader)
-	@$(MVN) -q install -DskipTests -pl client -am
-	@$(MVN) -q -f e2e/store-comparison package
-	@LED=$(LED) build/bench-peers $(BENCH)
-
-.PHONY: bench-growth
-bench-growth: package ## CPU for each operation at 3, 6 and 9 nodes, and with 10k to 1M keys; table and plots in client/target/growth
-	@build/bench-growth $(BENCH)
-
-# --- parts of the node ---------------------------------------------------------------------------------------------------
-NODE_JAVA = $(JAVA_HOME)/bin/java -Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-	  -Dtest.log=OFF -cp "storage-node/target/test-classes:storage-node/target/classes:$$(cat storage-node/target/sim.classpath)"
-
-.PHONY: node-classes
-node-classes: jdk
-	@$(MVN) -q test-compile dependency:build-classpath -pl storage-node -am -Dmdep.outputFile=target/sim.classpath
-
-STORE_BENCH = appends records overwrites
-STORE_BENCH_DIRECTORY ?= $(CURDIR)/storage-node/target/store-bench
-
-.PHONY: bench-store
-bench-store: node-classes ## the store alone: appends, starts with 1 million records, overwrites with compaction (STORE_BENCH="overwrites")
-	@for what in $(STORE_BENCH); do rm -rf $(STORE_BENCH_DIRECTORY); \
-	  $(NODE_JAVA) io.kvcluster.node.storage.StoreBench $(STORE_BENCH_DIRECTORY) $$what || exit 1; done; rm -rf $(STORE_BENCH_DIRECTORY)
-
-.PHONY: bench-micro
-bench-micro: node-classes ## JMH: merge, codec, log append, index, tree, an operation at quorum (JMH="RecordBench -f 1" for its options)
-	@$(NODE_JAVA) org.openjdk.jmh.Main -f 1 -wi 3 -w 2 -i 5 -r 1 -prof gc $(JMH)
-
-.PHONY: bench-regression
-bench-regression: node-classes ## CPU and allocations per operation beside docs/results/regression.json, CPU by a calibration in the same run (KEEP=write)
-	@$(NODE_JAVA) io.kvcluster.node.bench.Regression docs/results/regression.json $(KEEP)
-
-# Many seeds of the simulations, or one with its trace: make sim SEEDS=5000, make sim SEED=41. MOVES=1: only the one with ring changes and
-# healing among the faults; MOVES=0: only the one without. MODES=1: only the one in which a single leader comes and goes.
-# RECOVERY=1: only the one with disasters and forced recoveries.
 SEEDS ?= 1000
 FIRST ?= 1
 SIM_STILL = $(if $(RAFT),$(if $(filter 0,$(RAFT)),STILL,GROUPS),STILL$(comma)GROUPS)
@@ -142,28 +132,112 @@ comma := ,
 SIM_CLASSPATH = storage-node/target/test-classes:storage-node/target/classes:$$(cat storage-node/target/sim.classpath)
 
 .PHONY: sim
-sim: jdk ## whole clusters in virtual time: SEEDS=5000 (from FIRST=1) runs many on all processors, without and with ring changes, and with Raft groups; SEED=41 replays one with its trace; MOVES=1 or 0, RAFT=1 or 0, MODES=1, RECOVERY=1: those alone
+sim: jdk ## Run deterministic cluster simulations
+#> SEEDS=1000 FIRST=1  number of seeds, and the first seed
+#> SEED=41  replay one seed with its trace
+#> MOVES=1|0 RAFT=1|0  only with or without ring changes, or Raft groups
+#> MODES=1 RECOVERY=1  only mode changes, or only forced recoveries
 	@$(MVN) -q test-compile dependency:build-classpath -pl storage-node -am -Dmdep.outputFile=target/sim.classpath
 	@$(JAVA_HOME)/bin/java -Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.log=OFF \
 	  -cp "$(SIM_CLASSPATH)" io.kvcluster.node.simulation.SimRuns $(SIM_KINDS) $(if $(filter command line,$(origin SEED)),SEED $(SEED),SEEDS $(SEEDS) $(FIRST))
 
+# Debian: apt-get install chromium.
+CHROMIUM ?= $(shell command -v chromium || command -v chromium-browser || command -v google-chrome)
+.PHONY: console-check
+console-check: jdk ## Test the console in Chromium (screenshots in operator/target/console)
+#> CHROMIUM=PATH  browser binary
+	@test -n "$(CHROMIUM)" || { echo "console-check needs Chromium: run apt-get install chromium, or set CHROMIUM=/path"; exit 1; }
+	$(MVN) test -pl operator -am -Dtest=ConsoleCheck $(ALL_TAGS) -Dsurefire.failIfNoSpecifiedTests=false -Dconsole.chromium=$(CHROMIUM)
+
+.PHONY: examples-check
+examples-check: ## Build and test the Python and Go example clients
+#> SERVER=host:50051  also run the clients against this node
+	SERVER=$(SERVER) examples/clients/check.sh
+
+##@ Benchmarks
+
+TIMING_TABLE = $(CURDIR)/target/timing.md
+TIMING = '-Dgroups=timing | records-timing' $(ALL_TAGS) -De2e.timing.file=$(TIMING_TABLE)
+
+# Tests tagged "timing" assert their own limits. Tests tagged "records-timing" add rows to the table (see Timing.java in e2e).
+.PHONY: bench-timing
+bench-timing: linux jdk ## Enforce the wall-clock limits, such as failover time (needs an idle machine)
+	@mkdir -p target; printf '| measurement | measured | limit | result |\n|---|---|---|---|\n' > $(TIMING_TABLE)
+	@status=0; \
+	  $(MVN) verify -De2e.skip=true $(TIMING) || status=1; \
+	  $(E2E) $(TIMING) || status=1; \
+	  cat $(TIMING_TABLE); \
+	  if grep -q MISSED $(TIMING_TABLE); then echo "bench-timing: a limit was missed" >&2; status=1; fi; \
+	  exit $$status
+
+.PHONY: bench
+bench: package ## Measure throughput, latency, CPU time and memory of three nodes
+#> BENCH="30 20"  seconds of warm-up and of measurement
+	@build/bench $(BENCH)
+
+.PHONY: bench-start
+bench-start: package ## Compare the first minute of a cluster with its warm throughput
+#> BENCH="2 240"  rounds, and seconds per round
+#> OTHER=DIR  another built checkout to compare with
+	@OTHER=$(OTHER) build/bench-start $(BENCH)
+
+.PHONY: bench-peers
+bench-peers: package ## Compare with etcd and Redis (docs/results/peers.md)
+#> BENCH="20 3"  rounds, and seconds per round
+#> LED=2  use single-leader mode with this write quorum
+	@$(MVN) -q install -DskipTests -pl client -am
+	@$(MVN) -q -f e2e/store-comparison package
+	@LED=$(LED) build/bench-peers $(BENCH)
+
+.PHONY: bench-growth
+bench-growth: package ## Measure CPU time at 3 to 9 nodes and 10k to 1M keys (client/target/growth)
+#> BENCH="600 20 30"  op/s per node, seconds of warm-up per node and of measurement
+	@build/bench-growth $(BENCH)
+
+NODE_JAVA = $(JAVA_HOME)/bin/java -Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+	  -Dtest.log=OFF -cp "storage-node/target/test-classes:storage-node/target/classes:$$(cat storage-node/target/sim.classpath)"
+
+.PHONY: node-classes
+node-classes: jdk
+	@$(MVN) -q test-compile dependency:build-classpath -pl storage-node -am -Dmdep.outputFile=target/sim.classpath
+
+STORE_BENCH = appends records overwrites
+STORE_BENCH_DIRECTORY ?= $(CURDIR)/storage-node/target/store-bench
+
+.PHONY: bench-store
+bench-store: node-classes ## Benchmark the storage engine: appends, startup and compaction
+#> STORE_BENCH="overwrites"  any of appends, records, overwrites
+	@for what in $(STORE_BENCH); do rm -rf $(STORE_BENCH_DIRECTORY); \
+	  $(NODE_JAVA) io.kvcluster.node.storage.StoreBench $(STORE_BENCH_DIRECTORY) $$what || exit 1; done; rm -rf $(STORE_BENCH_DIRECTORY)
+
+.PHONY: bench-micro
+bench-micro: node-classes ## Run the JMH microbenchmarks
+#> JMH="RecordBench -f 1"  JMH options
+	@$(NODE_JAVA) org.openjdk.jmh.Main -f 1 -wi 3 -w 2 -i 5 -r 1 -prof gc $(JMH)
+
+.PHONY: bench-regression
+bench-regression: node-classes ## Compare CPU time and allocations with docs/results/regression.json
+#> KEEP=write  save the result as the new baseline
+	@$(NODE_JAVA) io.kvcluster.node.bench.Regression docs/results/regression.json $(KEEP)
+
 .PHONY: placement-figures
-placement-figures: jdk ## distinct replica sets, evenness and moves of placements, as the tables of docs/results/placement.md
+placement-figures: jdk ## Print the tables of docs/results/placement.md
 	@$(MVN) -q test-compile dependency:build-classpath -pl ring -am -Dmdep.outputFile=target/ring.classpath
 	@$(JAVA_HOME)/bin/java --sun-misc-unsafe-memory-access=allow -cp "ring/target/test-classes:ring/target/classes:$$(cat ring/target/ring.classpath)" \
 	  io.kvcluster.ring.placement.PlacementFigures
 
-# Seconds measured for each number of clusters, seconds of warm-up, numbers of clusters.
 OPERATOR_COST = 35 15 1 10 100
 .PHONY: bench-operator
-bench-operator: jdk ## CPU, API calls and passes of an operator with 1, 10 and 100 settled clusters of fake nodes; plot into docs/results
+bench-operator: jdk ## Measure the operator with 1, 10 and 100 clusters (docs/results)
+#> OPERATOR_COST="35 15 1 10 100"  seconds of measurement and of warm-up, cluster counts
 	@$(MVN) -q test-compile dependency:build-classpath -pl local -am -Dmdep.outputFile=target/cost.classpath
 	@$(JAVA_HOME)/bin/java -Xmx1g -XX:+UseSerialGC -cp "local/target/test-classes:local/target/classes:$$(cat local/target/cost.classpath)" \
 	  --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Doperator.log=local/target/operator-cost.log io.kvcluster.local.OperatorCost docs/results/operator-cost $(OPERATOR_COST)
 
-# --- images and Kubernetes -------------------------------------------------------------------------------------------
+##@ Images and Helm
+
 IMAGE_TAG ?= dev
-# Any builder with docker's arguments: docker, buildah bud, podman, nerdctl.
+# Any builder that accepts Docker's arguments: docker, buildah bud, podman, nerdctl.
 IMAGE_BUILD ?= docker build
 OPERATOR_IMAGE ?= kvcluster/operator:$(IMAGE_TAG)
 NODE_IMAGE ?= kvcluster/storage-node:$(IMAGE_TAG)
@@ -171,7 +245,7 @@ NODE_IMAGE ?= kvcluster/storage-node:$(IMAGE_TAG)
 BASE_IMAGE ?=
 IMAGE_ARGS = $(if $(BASE_IMAGE),--build-arg BASE_IMAGE=$(BASE_IMAGE))
 
-# Images carry a list of the libraries in them (CycloneDX): target/sbom.cdx.json of each module.
+# Each image contains a CycloneDX SBOM, built as target/sbom.cdx.json in its module.
 SBOM = org.cyclonedx:cyclonedx-maven-plugin:2.9.1:makeBom -DoutputFormat=json -DoutputName=sbom.cdx -DincludeTestScope=false \
 	  -DincludeProvidedScope=false -DprojectType=application -Dcyclonedx.skipAttach=true
 
@@ -180,31 +254,36 @@ image-inputs: jdk
 	$(MVN) -q package $(SBOM) -DskipTests -Dtracing.agent.skip=false -pl storage-node,operator,local -am
 
 .PHONY: images
-images: image-inputs ## build kvcluster/operator and kvcluster/storage-node (IMAGE_BUILD="docker build", BASE_IMAGE=)
+images: image-inputs ## Build the operator and storage node images
+#> IMAGE_TAG=dev  tag of both images
+#> IMAGE_BUILD="docker build"  build command
+#> BASE_IMAGE=IMAGE  replaces the JRE base image
 	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.operator -t $(OPERATOR_IMAGE) .
 	$(IMAGE_BUILD) $(IMAGE_ARGS) -f Dockerfile.node -t $(NODE_IMAGE) .
 	@echo "next: helm install kv helm/kvcluster --set image.tag=$(IMAGE_TAG),nodeImage.tag=$(IMAGE_TAG)"
 
 .PHONY: aot-check
-aot-check: package ## start a node with the image's scripts and AOT cache on an emulated older x86-64 CPU (qemu-user-static; CPU=Westmere)
+aot-check: package ## Test the AOT cache on an emulated older CPU (needs qemu-user-static)
+#> CPU=Westmere  QEMU CPU model
 	@build/aot-check
 
 .PHONY: helm-check
-helm-check: ## install, upgrade, uninstall and reinstall the chart on a disposable Kubernetes (KUBECONFIG=, HELMS="helm3 helm4"; see e2e/README.md)
+helm-check: ## Test chart install, upgrade and uninstall on a disposable Kubernetes
+#> KUBECONFIG=FILE HELMS="helm3 helm4"  Kubernetes and Helm programs to use
 	@IMAGE_TAG=$(IMAGE_TAG) e2e/helm-check
 
-# --- end to end --------------------------------------------------------------------------------------------------------
-# The scenarios alone; "make test" runs them too, on one machine and with short histories. More: E2E_ARGS="-De2e.name=value ...".
+##@ End-to-end tests
+
+# Runs only the scenarios of the e2e module.
 E2E = $(MVN) verify -pl e2e -am -DskipTests -De2e.skip=false $(E2E_ARGS)
-# A kubectl and the audit log of the API server: scenarios that need them are left out when they are not given.
+# The kubectl binary and the API server's audit log. Scenarios that need one are excluded if it is unset.
 KUBECTL ?=
 AUDIT_LOG ?=
-# Commands that take the API server away and bring it back, and end the process of {pod} in {namespace} without it.
+# Commands that stop and start the API server, and that kill the process of {pod} in {namespace} without using the API server.
 API_DOWN ?=
 API_UP ?=
 KILL9 ?=
-# Commands that break the machine {node} under {pod} and mend it: cut it off from the other machines, take its disk's space, set its
-# clock ({offset} milliseconds ahead), slow its links down ({delay} milliseconds), take it away. A fault without its commands is not made.
+# Commands that inject and remove faults on the machine {node} that hosts {pod}; see e2e/README.md. A fault without commands is not injected.
 PARTITION ?=
 PARTITION_OUT ?=
 PARTITION_IN ?=
@@ -229,104 +308,100 @@ K8S = -De2e.target=kubernetes -De2e.kubeconfig=$(KUBECONFIG) \
 	  '-De2e.hook.clock=$(CLOCK)' '-De2e.hook.nodeKill=$(NODE_KILL)' '-De2e.hook.nodeStart=$(NODE_START)'
 
 .PHONY: e2e
-e2e: jdk ## scenarios on one machine, with histories of 5 minutes (KUBECTL=kubectl for those that need one)
-	$(E2E) '-Dtest.groups.excluded=chaos | experiment | needs-read-audit-log | needs-kill-operator$(NO_KUBECTL)' -De2e.history.seconds=300 -De2e.results=$(E2E_RESULTS) \
+e2e: jdk ## Run all local scenarios and the lengthy tests of all modules
+#> KUBECTL=kubectl  also run the scenarios that need kubectl
+#> E2E_ARGS="-De2e.NAME=VALUE"  properties listed in e2e/README.md
+	$(MVN) verify -De2e.skip=true -Dgroups=lengthy -Dtest.groups.excluded=timing
+	$(E2E) '-Dtest.groups.excluded=timing | chaos | experiment | needs-read-audit-log | needs-kill-operator$(NO_KUBECTL)' -De2e.history.seconds=300 -De2e.results=$(E2E_RESULTS) \
 	  -De2e.kubectl=$(KUBECTL)
 
 .PHONY: operator-killed
-operator-killed: jdk ## the operator is killed every 20 s while members come, go and are replaced; each epoch is written once
-	$(E2E) -Dit.test=OperatorKilledE2E -Dfailsafe.failIfNoSpecifiedTests=false -Dtest.groups.excluded= \
+operator-killed: jdk ## Kill the operator every 20 s during scaling and replacement
+	$(E2E) -Dit.test=OperatorKilledE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
 	  -De2e.local.operator=process -De2e.results=$(E2E_RESULTS)
 
-# Seconds that the node is away; BASE keys are there before.
 ABSENCE = 600
 BASE = 50000
 .PHONY: rejoin
-rejoin: jdk ## a node that was away for 10 minutes of writes is equal again: bytes moved and seconds (ABSENCE=600, BASE=50000)
-	$(E2E) -Dit.test=RejoinAfterAbsenceE2E -Dfailsafe.failIfNoSpecifiedTests=false -Dtest.groups.excluded= \
+rejoin: jdk ## Measure how a node catches up after an outage
+#> ABSENCE=600 BASE=50000  seconds of outage, and keys written before it
+	$(E2E) -Dit.test=RejoinAfterAbsenceE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
 	  -De2e.absence.seconds=$(ABSENCE) -De2e.absence.base=$(BASE) -De2e.results=$(E2E_RESULTS)
 
-# Leaderless or SingleLeader.
 MEMORY_MODE = Leaderless
 .PHONY: raft-memory
-raft-memory: jdk ## 512Mi pods, 1,024 partitions, 1 MiB strong writes, a follower down and a kill -9: no OutOfMemoryError (MEMORY_MODE=Leaderless)
-	$(E2E) -Dit.test=RaftMemoryE2E -Dfailsafe.failIfNoSpecifiedTests=false -Dtest.groups.excluded= \
+raft-memory: jdk ## Test 512Mi pods with 1,024 partitions and 1 MiB strong writes
+#> MEMORY_MODE=Leaderless  or SingleLeader
+	$(E2E) -Dit.test=RaftMemoryE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
 	  -De2e.memory.mode=$(MEMORY_MODE) -De2e.results=$(E2E_RESULTS)
 
 # Debian and Ubuntu: apt-get install prometheus.
 PROMETHEUS ?= $(shell command -v prometheus)
 .PHONY: dashboards-check
-dashboards-check: jdk ## every query of dashboards and alerts on a real Prometheus beside a local cluster under load (PROMETHEUS=)
-	@test -n "$(PROMETHEUS)" || { echo "dashboards-check needs a prometheus: apt-get install prometheus, or PROMETHEUS=/path"; exit 1; }
+dashboards-check: jdk ## Run all dashboard and alert queries on a real Prometheus
+#> PROMETHEUS=PATH  Prometheus binary
+	@test -n "$(PROMETHEUS)" || { echo "dashboards-check needs Prometheus: run apt-get install prometheus, or set PROMETHEUS=/path"; exit 1; }
 	$(E2E) -Dit.test=DashboardsCheck,AlertRulesCheck -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -De2e.prometheus=$(PROMETHEUS)
 
-# Debian: apt-get install chromium.
-CHROMIUM ?= $(shell command -v chromium || command -v chromium-browser || command -v google-chrome)
-.PHONY: console-check
-console-check: jdk ## the operator's page in a real browser, wide and as on a phone; pictures in operator/target/console (CHROMIUM=)
-	@test -n "$(CHROMIUM)" || { echo "console-check needs a Chromium: apt-get install chromium, or CHROMIUM=/path"; exit 1; }
-	$(MVN) test -pl operator -am -Dtest=ConsoleCheck -Dsurefire.failIfNoSpecifiedTests=false -Dconsole.chromium=$(CHROMIUM)
-
-.PHONY: examples-check
-examples-check: ## the clients in Python and Go: code from kv.proto, their tests, and with SERVER=host:50051 they themselves (python3, go)
-	SERVER=$(SERVER) examples/clients/check.sh
-
-# SUITE=chaos: not the scenarios, but the chaos; faults of machines need their commands (PARTITION= and HEAL= at the least).
+# With SUITE=chaos, machine faults need their commands (at least PARTITION and HEAL).
 SUITE = scenarios
 OTHER_NODE_IMAGE ?=
 .PHONY: e2e-k8s
-e2e-k8s: jdk ## the same on a Kubernetes (KUBECONFIG=, OPERATOR_IMAGE=, NODE_IMAGE= in its nodes; helm; SUITE=chaos; see e2e/README.md)
+e2e-k8s: jdk ## Run the scenarios on an existing Kubernetes (needs helm)
+#> KUBECONFIG=FILE  Kubernetes to use; e2e/README.md lists the fault commands
+#> OPERATOR_IMAGE= NODE_IMAGE=  images available on its machines
+#> SUITE=chaos  run the chaos suite instead (also for e2e-k3d)
 	$(SUITE_$(SUITE))
 
 SUITE_scenarios = $(E2E) $(K8S) \
-	  '-Dtest.groups.excluded=chaos | experiment | large | needs-restart-everything$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)' \
+	  '-Dtest.groups.excluded=timing | chaos | experiment | large | needs-restart-everything$(NO_API_DOWN)$(NO_AUDIT_LOG)$(NO_KUBECTL)$(NO_PARTITION)$(NO_NODE_KILL)' \
 	  -De2e.kubectl=$(KUBECTL) -De2e.auditLog=$(AUDIT_LOG) -De2e.results=$(E2E_RESULTS)
 
-# Members that hold a write when it is acknowledged, one after the other; writes at once; the most that followers lag, milliseconds.
+.PHONY: e2e-k3d
+e2e-k3d: images ## Run the scenarios on a new k3d cluster (needs Docker, k3d and helm)
+	OPERATOR_IMAGE=$(OPERATOR_IMAGE) NODE_IMAGE=$(NODE_IMAGE) SUITE=$(SUITE) SECONDS_OF_CHAOS=$(SECONDS) SEED=$(SEED) e2e/k3d
+
+.PHONY: e2e-k3s
+e2e-k3s: images ## Run the scenarios on k3s in a container (needs Docker and helm)
+	$(E2E) -Pk3s -De2e.operatorImage=$(OPERATOR_IMAGE) -De2e.nodeImage=$(NODE_IMAGE) -De2e.chart=$(CURDIR)/helm/kvcluster \
+	  -De2e.results=$(E2E_RESULTS)
+
+##@ Experiments and chaos tests
+
 COPIES = 1 2 3 4 5
 WRITES = 100
 DELAY = 1000
-EXPERIMENT = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dfailsafe.failIfNoSpecifiedTests=false -Dtest.groups.excluded= \
+EXPERIMENT = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
 	  '-DargLine=-Xmx1g -XX:TieredStopAtLevel=1' -De2e.experiment.results=$(CURDIR)/docs/results
 
-.PHONY: dashboards
-dashboards: ## Prometheus and Grafana beside "make run", with the chart's dashboards (installed, or by Docker; SERVER=localhost:8080, OPERATOR=host:port)
-	@build/dashboards
-
 .PHONY: sweep
-sweep: jdk ## a single leader with five followers that lag: latency, stale reads and time to be equal by the copies that make a write; docs/results/sweep.html (COPIES="1 2 3 4 5", WRITES=100, DELAY=1000)
+sweep: jdk ## Measure latency and stale reads by write quorum (docs/results/sweep.html)
+#> COPIES="1 2 3 4 5"  write quorums
+#> WRITES=100 DELAY=1000  concurrent writes, and maximum replication delay in ms
 	$(EXPERIMENT) -Dit.test=SweepE2E '-De2e.sweep.copies=$(COPIES)' -De2e.sweep.writes=$(WRITES) -De2e.sweep.delay=$(DELAY)
 
 .PHONY: cap
-cap: jdk ## a node is cut off: who answers, who refuses, what differs and how it heals, leaderless, strong and with a single leader; docs/results/cap.html
+cap: jdk ## Measure each consistency level in a network partition (docs/results/cap.html)
 	$(EXPERIMENT) -Dit.test=CapE2E
 
-# Seconds of faults; of ten minutes on, the result goes to docs/results, else to e2e/target/chaos.
+# A run of at least 600 seconds writes to docs/results, a shorter one to e2e/target/chaos.
 SECONDS = 1800
 SEED = 1
 CHAOS_RESULTS = $(if $(shell [ $(SECONDS) -ge 600 ] && echo long),$(CURDIR)/docs/results,$(CURDIR)/e2e/target/chaos)
 CHAOS = $(MVN) verify -q -pl e2e -am -DskipTests -De2e.skip=false -Dit.test=ChaosE2E -Dfailsafe.failIfNoSpecifiedTests=false \
-	  -Dtest.groups.excluded= '-DargLine=-Xmx3g -XX:TieredStopAtLevel=1' -De2e.chaos.seconds=$(SECONDS) -De2e.chaos.seed=$(SEED) \
+	  $(ALL_TAGS) '-DargLine=-Xmx3g -XX:TieredStopAtLevel=1' -De2e.chaos.seconds=$(SECONDS) -De2e.chaos.seed=$(SEED) \
 	  -De2e.chaos.results=$(CHAOS_RESULTS) $(E2E_ARGS)
 
 .PHONY: chaos
-chaos: jdk ## everything breaks and changes on one machine while clients work; histories judged, docs/results/chaos.md (SECONDS=1800, SEED=1)
+chaos: jdk ## Inject faults under load and check the histories (docs/results/chaos.md)
+#> SECONDS=1800 SEED=1  duration and random seed
 	$(CHAOS) -De2e.local.operator=process
 
-# Clusters of the recovery drills: all, or some of RF3,SINGLE_LEADER,RF1,RF2,RF5.
 DRILLS = all
 .PHONY: drills
-drills: jdk ## the recovery drills of "make chaos" alone: power loss, log damage, full disks, quorum changes (DRILLS=all, SEED=1)
-	$(E2E) -Dit.test=RecoveryDrillsE2E -Dfailsafe.failIfNoSpecifiedTests=false -Dtest.groups.excluded= \
+drills: jdk ## Run only the recovery drills of "make chaos"
+#> DRILLS=all SEED=1  all, or some of RF3,SINGLE_LEADER,RF1,RF2,RF5
+	$(E2E) -Dit.test=RecoveryDrillsE2E -Dfailsafe.failIfNoSpecifiedTests=false $(ALL_TAGS) \
 	  -De2e.chaos.drills=$(DRILLS) -De2e.chaos.seed=$(SEED)
 
 SUITE_chaos = $(CHAOS) $(K8S) -De2e.otherNodeImage=$(OTHER_NODE_IMAGE)
-
-.PHONY: e2e-k3d
-e2e-k3d: images ## the same on a k3d cluster that is made for it (Docker, k3d, helm; SUITE=chaos)
-	OPERATOR_IMAGE=$(OPERATOR_IMAGE) NODE_IMAGE=$(NODE_IMAGE) SUITE=$(SUITE) SECONDS_OF_CHAOS=$(SECONDS) SEED=$(SEED) e2e/k3d
-
-.PHONY: e2e-k3s
-e2e-k3s: images ## the same on a k3s in a container (Docker, helm)
-	$(E2E) -Pk3s -De2e.operatorImage=$(OPERATOR_IMAGE) -De2e.nodeImage=$(NODE_IMAGE) -De2e.chart=$(CURDIR)/helm/kvcluster \
-	  -De2e.results=$(E2E_RESULTS)

@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>kvcluster</name>
-  <description>A replicated key-value store that lives on Kubernetes and looks after itself</description>
+  <description>A replicated key-value store with a Kubernetes operator</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -15,7 +15,7 @@
     </license>
   </licenses>
 
-  <!-- Reading order: what is on the wire, what is pure, what runs, what proves it. -->
+  <!-- In reading order: protocols, libraries without I/O, programs, end-to-end tests. -->
   <modules>
     <module>proto</module>
     <module>ring</module>
@@ -33,12 +33,12 @@
   </modules>
 
   <properties>
-    <!-- The one block of versions. Each was checked by building with it on JDK 25. -->
+    <!-- All dependency versions. Each one builds on JDK 25. -->
     <java.release>25</java.release>
     <javaoperatorsdk.version>5.5.0</javaoperatorsdk.version>
     <fabric8.version>7.9.0</fabric8.version>
     <grpc.version>1.86.0</grpc.version>
-    <!-- The newest generator that resolves; generated stubs are compatible forwards. -->
+    <!-- The newest generator available. Its stubs work with later gRPC versions. -->
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -86,10 +86,17 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>${java.release}</maven.compiler.release>
     <runtime.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</runtime.flags>
-    <!-- Only "make images" fetches it. -->
+    <!-- Only "make images" and the e2e module download the agent. -->
     <tracing.agent.skip>true</tracing.agent.skip>
     <argLine/>
-    <test.groups.excluded/>
+    <!--
+      JUnit tags select the tier of a test, in every module. jqwik properties need net.jqwik.api.Tag.
+        no tag   "make test", and "make test-unit" if Surefire runs the test
+        slow     "make test", but not "make test-unit"
+        lengthy  only "make e2e": long or repeated runs
+        timing   only "make bench-timing": assertions on wall-clock time
+    -->
+    <test.groups.excluded>lengthy | timing</test.groups.excluded>
   </properties>
 
   <dependencyManagement>
@@ -132,12 +139,12 @@
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><version>${lincheck.version}</version></dependency>
-      <!-- Lincheck and AssertJ name different ones. -->
+      <!-- Lincheck and AssertJ depend on different versions. -->
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>${byte-buddy.version}</version></dependency>
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy-agent</artifactId><version>${byte-buddy.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-k3s</artifactId><version>${testcontainers.version}</version></dependency>
-      <!-- MapDB's POM names version ranges; a range is a different build on another day. Lincheck needs Kotlin 2.2. -->
+      <!-- MapDB's POM uses version ranges, which would make the build irreproducible. Lincheck needs Kotlin 2.2. -->
       <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>${kotlin.version}</version></dependency>
       <dependency><groupId>org.eclipse.collections</groupId><artifactId>eclipse-collections</artifactId><version>${eclipse-collections.version}</version></dependency>
       <dependency><groupId>org.eclipse.collections</groupId><artifactId>eclipse-collections-api</artifactId><version>${eclipse-collections.version}</version></dependency>
@@ -163,7 +170,7 @@
           <configuration><archive><addMavenDescriptor>false</addMavenDescriptor></archive></configuration>
         </plugin>
         <plugin>
-          <!-- For what others build against: client, and ring and proto beneath it. -->
+          <!-- Source jars for the client library and its dependencies, ring and proto. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version>
           <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
         </plugin>
@@ -171,12 +178,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
           <executions>
-            <!-- Programs run as "java -cp X.jar:lib/*": the layout of the images, of local mode and of the kv launcher alike. -->
+            <!-- Programs run as "java -cp X.jar:lib/*" in the images, in local mode and in the kv launcher. -->
             <execution>
               <id>runtime-libraries</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
               <configuration><includeScope>runtime</includeScope><outputDirectory>${project.build.directory}/lib</outputDirectory></configuration>
             </execution>
-            <!-- Only in the images, off unless an endpoint is given. -->
+            <!-- Shipped in the images, and attached only if an OTLP endpoint is configured. -->
             <execution>
               <id>tracing-agent</id><phase>package</phase><goals><goal>copy</goal></goals>
               <configuration>
@@ -292,9 +299,13 @@
   </build>
 
   <profiles>
-    <!-- "make mutation". What is mutated stands in the modules, one execution for each part that has a score of its own. -->
+    <!-- "make mutation". Each module lists its target classes, with one execution per separately scored component. -->
     <profile>
       <id>mutation</id>
+      <properties>
+        <!-- PIT copies Surefire's excluded tags. Lengthy tests count towards the score. -->
+        <test.groups.excluded>timing</test.groups.excluded>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -308,7 +319,7 @@
                 <threads>2</threads>
                 <outputFormats><format>HTML</format><format>XML</format></outputFormats>
                 <timestampedReports>false</timestampedReports>
-                <!-- A mutant that times out counts as killed: on a busy machine a short limit would flatter the score. -->
+                <!-- A mutant that times out counts as killed, so a short limit would inflate the score on a busy machine. -->
                 <timeoutConstant>30000</timeoutConstant>
                 <jvmArgs>
                   <jvmArg>-Xmx512m</jvmArg>
@@ -316,7 +327,7 @@
                   <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
                   <jvmArg>--enable-native-access=ALL-UNNAMED</jvmArg>
                   <jvmArg>--sun-misc-unsafe-memory-access=allow</jvmArg>
-                  <!-- Each property runs for each mutant that it reaches: fewer tries. -->
+                  <!-- Fewer tries, because each property runs once per mutant that it covers. -->
                   <jvmArg>-Djqwik.tries.default=20</jvmArg>
                 </jvmArgs>
               </configuration>

@@ -12,21 +12,21 @@
   <properties>
     <!-- local, kubernetes or k3s -->
     <e2e.target>local</e2e.target>
-    <!-- Scenarios of which target: those whose needs it declares. A scenario that is selected but cannot run there fails. -->
-    <test.groups.excluded>chaos | experiment | lengthy | needs-read-audit-log | needs-kubectl | needs-kill-operator</test.groups.excluded>
-    <!-- "-DskipTests -De2e.skip=false": only these. -->
+    <!-- Also excludes scenarios that need an ability that the target lacks. Such a scenario fails if it is selected. -->
+    <test.groups.excluded>chaos | experiment | lengthy | timing | needs-read-audit-log | needs-kubectl | needs-kill-operator</test.groups.excluded>
+    <!-- "-DskipTests -De2e.skip=false" runs only the scenarios; "-De2e.skip=true" runs everything else. -->
     <skipTests>false</skipTests>
     <e2e.skip>${skipTests}</e2e.skip>
     <!-- TracingAgentE2E attaches the agent of the images. -->
     <tracing.agent.skip>false</tracing.agent.skip>
-    <!-- Clients, checkers, API server and operator of the scenarios: for some minutes, on the processors of the nodes under test. -->
+    <!-- The test JVM shares the CPU with the nodes under test, so it does without the optimizing compiler. -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
   </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>local</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>storage-node</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>client</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <!-- For the kv command in these processes. -->
+    <!-- Runs the kv command inside the test JVM. -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
@@ -35,7 +35,7 @@
     <dependency><groupId>io.kvcluster</groupId><artifactId>crds</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency>
       <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><scope>test</scope>
-      <!-- The operator brings the JDK's client; with two of them the choice is random. -->
+      <!-- The operator uses the JDK HTTP client. With two clients on the class path, the choice is arbitrary. -->
       <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
@@ -57,12 +57,12 @@
     </plugins>
   </build>
   <profiles>
-    <!-- The same scenarios on a k3s in a container; needs Docker, with both images in it. -->
+    <!-- Runs the scenarios on k3s in a container. Needs a Docker daemon that has both images. -->
     <profile>
       <id>k3s</id>
       <properties>
         <e2e.target>k3s</e2e.target>
-        <test.groups.excluded>chaos | experiment | large | needs-partition | needs-node-loss | needs-stop-api-server | needs-restart-everything | needs-read-audit-log | needs-kubectl</test.groups.excluded>
+        <test.groups.excluded>timing | chaos | experiment | large | needs-partition | needs-node-loss | needs-stop-api-server | needs-restart-everything | needs-read-audit-log | needs-kubectl</test.groups.excluded>
       </properties>
     </profile>
   </profiles>

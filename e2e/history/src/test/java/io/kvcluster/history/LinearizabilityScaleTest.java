@@ -7,17 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A chaos run's worth of operations is judged in seconds. */
+/** Checks histories as large as those of a chaos run. */
 class LinearizabilityScaleTest {
     private static final int KEYS = 50;
 
     @Test
-    void judgesTwoHundredThousandOperationsOnFiftyHotKeysInSeconds() {
+    void judgesTwoHundredThousandOperationsOnFiftyHotKeys() {
         History history = new History(traffic());
         assertThat(history.operations()).hasSize(200_000);
-        Verdict verdict = Assertions.assertTimeout(Duration.ofSeconds(20), () -> new Linearizability().check(history));
+        Verdict verdict = new Linearizability().check(history);
         assertThat(verdict).isEqualTo(new Verdict.Holds(200_000, KEYS));
     }
 
@@ -26,8 +27,7 @@ class LinearizabilityScaleTest {
         List<Operation> operations = traffic();
         int victim = lastReadOf("key7", operations);
         operations.set(victim, RegisterTraffic.withOutcome(operations.get(victim), firstPutOf("key7", operations)));
-        Verdict verdict = Assertions.assertTimeout(
-                Duration.ofSeconds(20), () -> new Linearizability().check(new History(operations)));
+        Verdict verdict = new Linearizability().check(new History(operations));
         assertThat(verdict).isInstanceOfSatisfying(Verdict.Violated.class, violated -> {
             Violation violation = violated.violations().getFirst();
             assertThat(violated.violations()).hasSize(1);
@@ -46,13 +46,22 @@ class LinearizabilityScaleTest {
                 && operation.action() instanceof Action.Delete);
         operations.add(new Operation(900_001, "x", "key3", Action.put("last"), Outcome.applied(), end + 1, end + 2));
         operations.add(new Operation(900_002, "y", "key3", Action.get(), Outcome.absent(), end + 3, end + 4));
-        Verdict verdict = Assertions.assertTimeout(
-                Duration.ofSeconds(20), () -> new Linearizability().check(new History(operations)));
+        Verdict verdict = new Linearizability().check(new History(operations));
         assertThat(verdict).isInstanceOfSatisfying(Verdict.Violated.class, violated -> {
             Violation violation = violated.violations().getFirst();
             assertThat(violation.anomaly()).isEqualTo(Anomaly.LOST_WRITE);
             assertThat(violation.operations()).hasSize(2);
         });
+    }
+
+    @Test
+    @Tag("timing")
+    void eachCheckTakesAtMostTwentySeconds() {
+        Duration limit = Duration.ofSeconds(20);
+        Assertions.assertTimeout(limit, this::judgesTwoHundredThousandOperationsOnFiftyHotKeys);
+        Assertions.assertTimeout(limit, this::findsTheOneStaleReadAmongThem);
+        Assertions.assertTimeout(
+                limit, this::findsAnAcknowledgedPutThatIsGoneAmongDeletesAndExplainsItWithAFewOperations);
     }
 
     private static List<Operation> traffic() {

@@ -10,6 +10,7 @@ import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.e2e.result.Timing;
 import io.kvcluster.node.command.Key;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,12 +25,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node that stops in order fails no operation, wherever it is at that moment, and none takes effect twice. */
+@Tag("slow")
 final class DrainTest {
     private static final RequestOptions QUORUM =
             RequestOptions.DEFAULT.at(Level.QUORUM).within(Duration.ofSeconds(60));
@@ -209,6 +212,7 @@ final class DrainTest {
     }
 
     @Test
+    @Tag(Timing.TAG)
     void aClientThatDoesNotAnswerHoldsNoNodeUpLongerThanItsGrace() throws Exception {
         try (KvClient client = client(Travel.CALLS, link.port())) {
             settle(client, Travel.CALLS);
@@ -217,7 +221,10 @@ final class DrainTest {
             long begin = System.nanoTime();
             assertThat(first.stop(Duration.ofMillis(500)).get(60, TimeUnit.SECONDS))
                     .isFalse();
-            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(30));
+            Timing.atMost(
+                    "shutdown with an unresponsive client",
+                    Duration.ofNanos(System.nanoTime() - begin),
+                    Duration.ofSeconds(30));
         }
     }
 }

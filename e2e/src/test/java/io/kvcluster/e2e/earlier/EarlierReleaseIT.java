@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +55,7 @@ final class EarlierReleaseIT {
     private long lastVersion;
 
     @Test
+    @Tag(Scenario.LENGTHY)
     void clientsOfBothReleasesWorkWithWhateverMixtureOfNodes() throws Exception {
         try (Members all = halfWay("Siblings")) {
             for (int member = 1; member < Members.COUNT; member++) {

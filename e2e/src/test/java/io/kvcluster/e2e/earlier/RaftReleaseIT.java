@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvcluster.client.Address;
 import io.kvcluster.client.Level;
 import io.kvcluster.e2e.cluster.NodeClient;
+import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +84,7 @@ final class RaftReleaseIT {
 
     /** One test, because the second half needs the cluster that the first half leaves, and starting nodes takes most of the time. */
     @Test
+    @Tag(Scenario.LENGTHY)
     void itsDataOpensAndItsClientWorksAfterAForcedRecovery() throws Exception {
         String version = leaveRaftEntriesOnDisk();
 

@@ -13,6 +13,7 @@ import io.kvcluster.e2e.testbed.Target;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * the old volumes may still be somewhere, and a cluster that forgot them would look healthy and be empty.
  */
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class AllDisksLostE2E {
     private static final Duration REPLACE_AFTER = Duration.ofSeconds(10);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Ability.NEEDS_STOP_OPERATOR)
 @Tag(Ability.NEEDS_STOP_API_SERVER)
 @Tag(Ability.NEEDS_KILL_9)
+@Tag(Scenario.LENGTHY)
 final class ControlPlaneGoneE2E {
     private final Target target;
 

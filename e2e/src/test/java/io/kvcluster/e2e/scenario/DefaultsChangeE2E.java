@@ -16,10 +16,12 @@ import io.kvcluster.e2e.traffic.TrafficReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Default level and conflict policy are the ring's: they change under load, on every node, and no process ends for it. */
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class DefaultsChangeE2E {
     /** So many keys that blind writes do not pile up to the limit of siblings. */
     private static final TrafficPlan LOAD =

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Evictions and requested restarts never take a quorum. */
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class DisruptionsE2E {
     private static final int TOO_MANY_REQUESTS = 429;
 

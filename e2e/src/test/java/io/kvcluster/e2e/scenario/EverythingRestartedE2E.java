@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 @Scenario
 @Tag(Ability.NEEDS_RESTART_EVERYTHING)
+@Tag(Scenario.LENGTHY)
 final class EverythingRestartedE2E {
     private static final int KEYS = 100;
 

@@ -8,15 +8,18 @@ import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.result.Results;
+import io.kvcluster.e2e.result.Timing;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Scenario
 @Order(1)
+@Tag(Timing.TAG)
 final class FirstClusterE2E {
     private static final Duration LIMIT = Duration.ofSeconds(60).multipliedBy(Settings.slowness());
 
@@ -27,7 +30,7 @@ final class FirstClusterE2E {
     }
 
     @Test
-    void aNewClusterBecomesAvailableWithinAMinuteAndDescribesItself() {
+    void aNewClusterBecomesAvailableAndDescribesItself() {
         Cluster cluster = new Cluster(target, Cluster.SHARED);
         long begin = System.nanoTime();
         cluster.apply(Spec.of(target));
@@ -36,7 +39,7 @@ final class FirstClusterE2E {
         Results.of("first-cluster", target)
                 .with("availableAfterMillis", taken.toMillis())
                 .publish();
-        assertThat(taken).isLessThan(LIMIT);
+        Timing.atMost("new cluster becomes Available", taken, LIMIT);
 
         cluster.awaitSettled();
         KvCluster applied = cluster.find().orElseThrow();

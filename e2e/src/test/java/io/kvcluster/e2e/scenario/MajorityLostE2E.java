@@ -55,6 +55,7 @@ final class MajorityLostE2E {
     }
 
     @Test
+    @Tag(Scenario.LENGTHY)
     void aSingleLeaderClusterIsRebuiltFromOneOfThreeVolumes() {
         Cluster cluster = filled("majority-led", spec().with("mode", "SingleLeader"));
         String annotation = loseAllButTheLast(cluster).object();
@@ -67,6 +68,7 @@ final class MajorityLostE2E {
 
     /** The leader may transfer leadership as its pod stops. Then nothing is lost, and the replacement needs no confirmation. */
     @Test
+    @Tag(Scenario.LENGTHY)
     void twoMembersWithWriteQuorumOneReplaceTheLeadersVolume() {
         Cluster cluster = filled(
                 "pair",

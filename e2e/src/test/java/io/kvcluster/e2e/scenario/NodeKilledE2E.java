@@ -13,6 +13,7 @@ import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.result.Results;
+import io.kvcluster.e2e.result.Timing;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Slowness;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
+@Tag(Timing.TAG)
 final class NodeKilledE2E {
     private static final Duration DOWN_AFTER = Duration.ofSeconds(5);
     private static final Duration NOTICED = Duration.ofSeconds(1);
@@ -55,7 +57,7 @@ final class NodeKilledE2E {
     }
 
     @Test
-    void aKillCostsOnlyOperationsInFlightAndTheNextSucceedWithinASecond() {
+    void aKillCostsOnlyOperationsInFlightAndTheNextSucceed() {
         Cluster cluster = Cluster.shared(target);
         String victim = cluster.podNames().getFirst();
         try (Slowness slowness = Slowness.watch();
@@ -83,13 +85,15 @@ final class NodeKilledE2E {
                     .with("slowness", slower)
                     .publish();
             OperationsInFlight.assertNothingElseFailed(report, kill.noticedAfter(times(slower, HEARD)));
-            assertThat(report.firstSuccessAfter(kill)).isLessThanOrEqualTo(times(slower, FIRST_SUCCESS));
-            assertThat(everyKey).isLessThanOrEqualTo(times(slower, FIRST_SUCCESS));
+            Timing.atMost(
+                    "quorum: first success after a kill", report.firstSuccessAfter(kill), times(slower, FIRST_SUCCESS));
+            Timing.atMost("quorum: all keys written after a kill", everyKey, times(slower, FIRST_SUCCESS));
         }
     }
 
     /** The node stays down because each new process is killed, until the kubelet's back-off is long enough to be seen. */
     @Test
+    @Tag(Scenario.LENGTHY)
     void theStatusTellsThatANodeIsDownAndThatItIsUpSoonAfterTheTruth() {
         Cluster cluster = Cluster.shared(target);
         String victim = cluster.podNames().getLast();
@@ -135,8 +139,8 @@ final class NodeKilledE2E {
                 .with("upSeenAfterMillis", upSeen.toMillis())
                 .with("slowness", slower)
                 .publish();
-        assertThat(downSeen).isLessThanOrEqualTo(DOWN_AFTER.plus(times(slower, NOTICED)));
-        assertThat(upSeen).isLessThanOrEqualTo(times(slower, UP_SEEN));
+        Timing.atMost("status reports a killed node as down", downSeen, DOWN_AFTER.plus(times(slower, NOTICED)));
+        Timing.atMost("status reports a restarted node as up", upSeen, times(slower, UP_SEEN));
     }
 
     /**

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** A machine goes and does not come back for long: its partitions move to others, without hands. When it returns it joins anew. */
 @Scenario
 @Tag(Ability.NEEDS_NODE_LOSS)
+@Tag(Scenario.LENGTHY)
 final class NodeLostE2E {
     private static final Duration LIMIT = Duration.ofMinutes(6);
     private static final Duration REPLACE_AFTER = Duration.ofSeconds(10);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 @Scenario
 @Tag(Ability.NEEDS_PARTITION)
+@Tag(Scenario.LENGTHY)
 final class NodePartitionedE2E {
     private static final Duration EXCUSED = Duration.ofSeconds(5);
     private static final int OPERATIONS = 400;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 @Scenario
 @Tag(Ability.NEEDS_STOP_OPERATOR)
+@Tag(Scenario.LENGTHY)
 final class OperatorGoneE2E {
     private final Target target;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
+@Tag(Scenario.LENGTHY)
 final class PackageIndexImportE2E {
     private static final int RECORDS = 2_000;
     private static final long LIMIT_SECONDS = 1_200;

@@ -11,9 +11,11 @@ import io.kvcluster.e2e.result.Results;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class PodDeletedE2E {
     private static final int KEYS = 100;
 

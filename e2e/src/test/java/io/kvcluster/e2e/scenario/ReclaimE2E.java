@@ -14,10 +14,12 @@ import io.kvcluster.e2e.testbed.Target;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The objects that a deleted KvCluster leaves. */
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class ReclaimE2E {
     private static final int KEYS = 50;
 

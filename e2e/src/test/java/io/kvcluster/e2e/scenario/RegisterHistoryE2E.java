@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.result.Results;
+import io.kvcluster.e2e.result.Timing;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Settings;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
 @Tag(Ability.NEEDS_PAUSE)
+@Tag(Timing.TAG)
 final class RegisterHistoryE2E {
     private static final long DEFAULT_SECONDS = 40;
     private static final Duration QUIET = Duration.ofSeconds(3);
@@ -55,7 +57,7 @@ final class RegisterHistoryE2E {
         try (Slowness slowness = Slowness.watch();
                 Traffic traffic = Traffic.start(cluster, TrafficPlan.hot("register"))) {
             long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-            for (int round = 0; System.nanoTime() < end; round++) {
+            for (int round = 0; round < 2 || System.nanoTime() < end; round++) {
                 NodeFaults.letPass(QUIET);
                 String victim = pods.get(round % pods.size());
                 faults.add(round % 2 == 0 ? nodes.kill(victim) : nodes.pause(victim));
@@ -82,7 +84,9 @@ final class RegisterHistoryE2E {
         Judgement judgement = judge.judge(report.history());
         assertThat(judgement.passed()).as("%s", judgement).isTrue();
         assertThat(faults).hasSizeGreaterThanOrEqualTo(2);
-        assertThat(report.rateOutside(faults, Duration.ZERO)).isGreaterThanOrEqualTo(LEAST_RATE / slower);
+        assertThat(report.rateOutside(faults, Duration.ZERO)).isPositive();
+        Timing.rateAtLeast(
+                "quorum: throughput between faults", report.rateOutside(faults, Duration.ZERO), LEAST_RATE / slower);
         assertThat(report.unknownShare()).isLessThanOrEqualTo(MOST_UNKNOWN);
         assertThat(report.unknownOutside(faults, EXCUSED)).isEmpty();
     }

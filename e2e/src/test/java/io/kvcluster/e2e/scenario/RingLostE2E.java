@@ -16,10 +16,12 @@ import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ring's ConfigMap is deleted, and set back to an older one, while settled and in the middle of moves. */
 @Scenario
+@Tag(Scenario.LENGTHY)
 final class RingLostE2E {
     private static final Duration LIMIT = Duration.ofMinutes(6);
 

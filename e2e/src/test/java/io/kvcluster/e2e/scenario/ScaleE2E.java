@@ -77,6 +77,7 @@ final class ScaleE2E {
     }
 
     @Test
+    @Tag(Scenario.LENGTHY)
     void aScaleUpThatIsTakenBackHalfWayEndsWhereItBegan() {
         Cluster cluster = cluster("cancelled");
         Map<String, String> before = cluster.incarnations();

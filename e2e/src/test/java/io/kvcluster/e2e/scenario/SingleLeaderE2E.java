@@ -13,6 +13,7 @@ import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.result.Results;
+import io.kvcluster.e2e.result.Timing;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Settings;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
  */
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
+@Tag(Scenario.LENGTHY)
 final class SingleLeaderE2E {
     private static final long KILLING_SECONDS = Settings.number("led.seconds", 15);
     private static final long CHANGING_SECONDS = Settings.number("modes.seconds", 20);
@@ -69,6 +71,7 @@ final class SingleLeaderE2E {
     }
 
     @Test
+    @Tag(Timing.TAG)
     void followersRefuseWritesAndOneOfThemTakesOverWhenTheLeaderIsKilled() {
         HistoryJudge judge = HistoryJudge.linearizable();
         Cluster cluster = new Cluster(target, "led");
@@ -111,8 +114,8 @@ final class SingleLeaderE2E {
         Judgement judgement = judge.judge(report.history());
         assertThat(judgement.passed()).as("%s", judgement).isTrue();
         assertThat(report.failures().size() - report.unknown()).isZero();
-        Duration middle = everyKey.stream().sorted().toList().get((everyKey.size() - 1) / 2);
-        assertThat(middle).isLessThanOrEqualTo(FAIL_OVER.multipliedBy((long) Math.ceil(slower)));
+        Duration median = everyKey.stream().sorted().toList().get((everyKey.size() - 1) / 2);
+        Timing.atMost("single leader: median failover", median, FAIL_OVER.multipliedBy((long) Math.ceil(slower)));
         cluster.delete();
     }
 

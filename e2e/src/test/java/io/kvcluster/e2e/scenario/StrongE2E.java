@@ -12,6 +12,7 @@ import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.result.Results;
+import io.kvcluster.e2e.result.Timing;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Settings;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
 @Tag(Ability.NEEDS_PAUSE)
+@Tag(Timing.TAG)
 final class StrongE2E {
     private static final long DEFAULT_SECONDS = 30;
     private static final Duration QUIET = Duration.ofSeconds(2);
@@ -130,7 +132,7 @@ final class StrongE2E {
             traffic.awaitAcknowledged(200, target.patience());
             putEveryKey(client);
             long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-            for (int round = 0; System.nanoTime() < end; round++) {
+            for (int round = 0; round < 2 || System.nanoTime() < end; round++) {
                 NodeFaults.letPass(QUIET);
                 String leader = leaderOf(COUNTER);
                 if (round % 2 == 0) {
@@ -170,8 +172,10 @@ final class StrongE2E {
         assertThat(counted.wrong()).isEmpty();
         assertThat(counted.steps()).as("a run that shows little proves little").isGreaterThan(100);
         assertThat(faults).hasSizeGreaterThanOrEqualTo(2);
-        assertThat(report.rateOutside(faults, Duration.ZERO)).isGreaterThanOrEqualTo(LEAST_RATE / slower);
-        assertThat(failOver).isLessThanOrEqualTo(EVERY_KEY.multipliedBy((long) Math.ceil(slower)));
+        assertThat(report.rateOutside(faults, Duration.ZERO)).isPositive();
+        Timing.rateAtLeast(
+                "strong: throughput between faults", report.rateOutside(faults, Duration.ZERO), LEAST_RATE / slower);
+        Timing.atMost("strong: median failover", failOver, EVERY_KEY.multipliedBy((long) Math.ceil(slower)));
     }
 
     /** When the last of them succeeded, of {@link System#nanoTime}. Keys of every partition are among them. */

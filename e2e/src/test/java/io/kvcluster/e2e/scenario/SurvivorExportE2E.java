@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Two of three volumes are lost and their pods come back empty. The remaining replica is exported, before and after it restarts. */
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
+@Tag(Scenario.LENGTHY)
 final class SurvivorExportE2E {
     private static final int KEYS = 40;
     private static final long LIMIT_SECONDS = 120;

@@ -11,10 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(TargetSession.class)
 public @interface Scenario {
-    /**
-     * Tag of those that take minutes for a whole that other tests show in parts: {@code make e2e} and runs on Kubernetes have them,
-     * {@code make test} does not.
-     */
+    /** Tag of long or repeated scenarios. {@code make e2e} and runs on Kubernetes include them; {@code make test} does not. */
     String LENGTHY = "lengthy";
 
     /** Tag of scenarios that write gigabytes. They run only in local mode. */

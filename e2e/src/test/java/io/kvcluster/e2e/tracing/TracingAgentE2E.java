@@ -14,6 +14,7 @@ import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.RequestOptions;
+import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.tracing.OtlpReceiver.Span;
 import io.kvcluster.local.LocalCluster;
 import io.kvcluster.local.LocalConfig;
@@ -50,10 +51,12 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every key and value in this test contains {@link #SECRET}, which must not appear in any exported byte. */
+@Tag(Scenario.LENGTHY)
 final class TracingAgentE2E {
     private static final String SECRET = "s3cr3t";
     private static final String HOST = "127.90.79.1";
