@@ -123,9 +123,9 @@ final class ChangeLane implements Runnable {
     }
 
     private void singleLeader() {
-        change(FaultKind.SINGLE_LEADER, "one begins", "{\"mode\": \"SingleLeader\"}", LED);
+        change(FaultKind.SINGLE_LEADER, "to SingleLeader", "{\"mode\": \"SingleLeader\"}", LED);
         ChaosState.letPass(LED_FOR);
-        change(FaultKind.SINGLE_LEADER, "none any more", "{\"mode\": \"Leaderless\"}", HOME);
+        change(FaultKind.SINGLE_LEADER, "to Leaderless", "{\"mode\": \"Leaderless\"}", HOME);
     }
 
     private void quorums(String what, String quorums, Shape wanted) {

@@ -93,9 +93,9 @@ final class ChaosE2E {
                             new ControlPlaneLane(state, kinds, SEED),
                             changes));
             Duration lasted = state.elapsed();
-            progress.say("no more faults; back to three members");
+            progress.say("faults have stopped; scaling back to three members");
             if (changes.goHome()) {
-                state.await("the operator says that all is well", target.patience(), () -> isSettled(cluster));
+                state.await("the status reports a settled cluster", target.patience(), () -> isSettled(cluster));
             }
             List<Population> populations = new ArrayList<>(clients.stop());
             populations.add(probes.stop());

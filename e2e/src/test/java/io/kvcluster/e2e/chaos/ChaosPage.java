@@ -32,15 +32,15 @@ final class ChaosPage {
             | column | meaning |
             |---|---|
             | errors | For a node fault, the failed operations until 5 s after it, or until the next one. Otherwise, the failures that no node fault explains. |
-            | lasted | For a change, the time from the spec edit until members, replication factor and quorums match and no partition is moving. |
+            | duration | For a change, the time from the spec edit until members, replication factor and quorums match and no partition is moving. |
             | first success | From the start of the fault to the first success on a hot key whose first replica is the faulty node. |
-            | whole again | From the end of the fault until every member serves and sees every other, or until the operator works. |
+            | recovered | From the end of the fault until every member serves and sees every other, or until the operator works. |
             | replicas equal | From the end of the fault until every replica has all writes that were acknowledged during it. |
 
             ### Availability
 
             "While a minority is faulty" covers the operations that overlap a node fault, a lost disk or a rolling restart, from the start of the fault until
-            every member serves and sees every other again. Time without a faulty node is excluded, and so is time with two such faults at once.
+            every member serves and sees every other again. Time without a faulty node is excluded, and so is time with two concurrent faults.
 
             An operation succeeds if the Java client returns a result within its 5 s timeout, including its own retries. A compare-and-set whose condition
             does not hold is a success. A write with an unknown outcome is a failure. Each client has one operation in flight, so a client that waits for a
@@ -48,7 +48,7 @@ final class ChaosPage {
 
             ### Recovery
 
-            The recovery check starts after the main run's replicas have been compared, and in a drill as soon as the fault stops. Within the bound, every
+            The recovery check starts after the main run's replicas have been compared, and in a drill as soon as the fault stops. Within the time limit, every
             member must serve, every key must have its acknowledged value, every key must be read and written at each of `local`, `one`, `eventual`, `quorum`,
             `all` and `strong`, and the status must be `Available=True`. The reported seconds include node restarts and all of these operations.
 

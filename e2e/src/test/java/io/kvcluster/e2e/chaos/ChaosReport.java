@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.chaos;
 
+import io.kvcluster.e2e.result.Machine;
 import io.kvcluster.history.Operation;
 import io.kvcluster.history.Outcome.Unknown;
 import java.io.IOException;
@@ -47,25 +48,30 @@ final class ChaosReport {
         return """
                 ## %s
 
-                `%s`: %d s of faults, %d of them, on a machine with %d processors%s.
-                %d operations, %d acknowledged, %.0f a second while no node was broken (median p99 of a second %.0f ms); %d refused or without
-                answer, %d of unknown outcome (%.3f %%). %s %s
+                - Command: `%s`
+                - Duration: %d s, with %d faults
+                - Machine: %s%s
+                - Operations: %d, of which %d were acknowledged
+                - While no node was faulty: %.0f op/s, median per-second p99 latency %.0f ms
+                - Failures: %d rejected or unanswered, %d with an unknown outcome (%.3f%%)
 
-                | promise | broken |
+                %s %s
+
+                | check | violations |
                 |---|---|
                 %s
 
-                | what | times | errors | of these unknown | lasted | first success | whole again | replicas equal | p99 meanwhile, ms |
+                | fault | count | errors | unknown outcomes | duration | first success | recovered | replicas equal | p99 during fault, ms |
                 |---|---|---|---|---|---|---|---|---|
                 %s
 
                 ![throughput, latency and faults](%s)
 
-                | keys | level | clients saw |
+                | keys | level | history size |
                 |---|---|---|
                 %s
 
-                Clock faults are offsets up to 1.5 s either way, several jumps each. Mixed are pod templates%s.
+                A clock fault makes several jumps, with offsets of up to 1.5 s in either direction. Mixed pod templates differ in %s.
 
                 ### Availability
 
@@ -75,7 +81,7 @@ final class ChaosReport {
 
                 ### Recovery
 
-                The bound is %d s.
+                The time limit is %d s.
 
                 %s
                 """.formatted(
@@ -83,8 +89,10 @@ final class ChaosReport {
                         command,
                         run.length().toSeconds(),
                         run.faults().size(),
-                        Runtime.getRuntime().availableProcessors(),
-                        target.equals("local") ? " that ran the load, up to six nodes, operator and API server" : "",
+                        Machine.describe(),
+                        target.equals("local")
+                                ? " (runs the load, up to six nodes, the operator and the API server)"
+                                : " (runs the load)",
                         operations(),
                         acknowledged(),
                         timeline.rateOutsideFaults(),
@@ -99,15 +107,15 @@ final class ChaosReport {
                         plot,
                         populations(),
                         target.equals("local")
-                                ? " with different names of the image, for one program"
-                                : ", and with `OTHER_NODE_IMAGE` also the programs in them",
+                                ? "the image name, but run the same program"
+                                : "an annotation and, with `OTHER_NODE_IMAGE`, in the image",
                         availability.shareTable(),
                         availability.failureTable(),
                         RecoveryCheck.BOUND.toSeconds(),
                         RecoveryReport.table(run));
     }
 
-    /** The kinds that were made too seldom to prove much. */
+    /** Lists the fault types that were injected rarely or never. */
     private String shortfall() {
         String fewer = Judge.fewerThanOften(run).entrySet().stream()
                 .map(kind -> kind.getKey().label() + " " + kind.getValue())
@@ -117,9 +125,9 @@ final class ChaosReport {
                 .map(FaultKind::label)
                 .collect(Collectors.joining(", "));
         return (fewer.isEmpty()
-                        ? "Every kind was made " + Judge.OFTEN + " times or more."
-                        : "Made less than " + Judge.OFTEN + " times: " + fewer + ".")
-                + (missing.isEmpty() ? "" : " Not made here: " + missing + ".");
+                        ? "Every available fault type was injected at least " + Judge.OFTEN + " times."
+                        : "Injected fewer than " + Judge.OFTEN + " times: " + fewer + ".")
+                + (missing.isEmpty() ? "" : " Not checked in this run: " + missing + ".");
     }
 
     private String equality() {
@@ -127,7 +135,7 @@ final class ChaosReport {
         return String.format(
                         Locale.ROOT,
                         equal
-                                ? "All replicas equal %.1f s after the last operation."
+                                ? "All replicas were equal %.1f s after the last operation."
                                 : "Replicas still differ after %.1f s.",
                         run.equalAfter().toMillis() / 1e3)
                 + " Of "
@@ -234,14 +242,14 @@ final class ChaosReport {
         StringBuilder words = new StringBuilder();
         words.append(String.format(
                 Locale.ROOT,
-                "chaos: %d s, %d faults, %.2f million operations, %.0f/s while no node was broken, %d unknown%n",
+                "chaos: %d s, %d faults, %.2f million operations, %.0f/s while no node was faulty, %d unknown%n",
                 run.length().toSeconds(),
                 run.faults().size(),
                 (double) operations() / MILLION,
                 timeline.rateOutsideFaults(),
                 unknown()));
         for (Violation.Promise promise : Violation.Promise.values()) {
-            String verdict = violations(promise) == 0 ? "shown" : "BROKEN";
+            String verdict = violations(promise) == 0 ? "passed" : "FAILED";
             words.append("  %-11s  %s\n"
                     .formatted(isUnchecked(promise) ? RecoveryReport.NOT_CHECKED : verdict, promise.sentence()));
         }

@@ -120,7 +120,7 @@ final class ClusterHealth {
             flaws.add("pods are " + cluster.podNames() + ", not " + shape.members() + " that are ready");
         }
         if (cluster.claims().size() != shape.members()) {
-            flaws.add(cluster.claims().size() + " claims, not " + shape.members());
+            flaws.add(cluster.claims().size() + " PVCs, expected " + shape.members());
         }
         ownership(ring.get(), flaws);
         return flaws;
@@ -142,7 +142,7 @@ final class ClusterHealth {
             if (ring.replicas(p).size() != shape.copies()
                     || ring.read(p) != shape.read()
                     || ring.write(p) != shape.write()) {
-                flaws.add("partition " + p + " has " + ring.replicas(p).size() + " copies and quorums " + ring.read(p)
+                flaws.add("partition " + p + " has " + ring.replicas(p).size() + " replicas and quorums " + ring.read(p)
                         + "/" + ring.write(p));
             }
         }
@@ -164,8 +164,8 @@ final class ClusterHealth {
         for (Member member : ring.members()) {
             int owned = ring.partitionsOf(member.getStoreId()).size();
             if (told.getOrDefault(member.getStoreId(), -1) != owned) {
-                flaws.add(
-                        member.getName() + " says " + told.get(member.getStoreId()) + " partitions, the ring " + owned);
+                flaws.add(member.getName() + " reports " + told.get(member.getStoreId())
+                        + " partitions, but the ring assigns it " + owned);
             }
         }
     }

@@ -53,7 +53,7 @@ final class ControlPlaneLane implements Runnable {
     private void takeApiAway() {
         Duration time = Duration.ofSeconds(random.nextInt(SHORTEST_SECONDS, LONGEST_SECONDS + 1));
         AtomicReference<FaultInterval> fault = new AtomicReference<>();
-        state.withoutApi(() -> fault.set(FaultInterval.make("API server away", () -> {
+        state.withoutApi(() -> fault.set(FaultInterval.make("API server outage", () -> {
             state.target.stopApiServer();
             try {
                 ChaosState.letPass(time);
@@ -65,7 +65,7 @@ final class ControlPlaneLane implements Runnable {
     }
 
     private void done(FaultKind kind, String subject, FaultInterval fault) {
-        if (state.await("the operator works again", state.target.patience(), state.target::operatorWorks)) {
+        if (state.await("the operator has recovered", state.target.patience(), state.target::operatorWorks)) {
             Duration works = Duration.ofNanos(System.nanoTime() - fault.toNanos());
             state.made(new InjectedFault(
                     kind, subject, Set.of(), fault, new InjectedFault.Recovery(Optional.of(works), Optional.empty())));

@@ -19,13 +19,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Looks for broken promises. The final contents of the disks count as reads of one more client after all others: so a lost write is a
- * history that has no order. At the weaker levels writes are ordered by their versions, not by time: there the newest acknowledged
- * version, or a newer one, must be on every replica.
+ * Checks the results of a chaos run. The final contents of the replicas count as reads by one more client, so a lost write makes the history
+ * non-linearizable. The weaker levels order writes by version instead of time; there, the newest acknowledged version or a later one must survive.
  */
 final class Judge {
     private static final double MOST_UNKNOWN = 0.01;
-    /** A run that long makes each kind that often; a shorter one only says of which kinds it made fewer. */
+    /** A run of this length must inject each fault type {@link #OFTEN} times. A shorter run reports that check as "not checked". */
     static final Duration LONG = Duration.ofMinutes(30);
 
     static final int OFTEN = 5;
@@ -186,7 +185,7 @@ final class Judge {
 
     private static void digests(ChaosRun run, List<Violation> problems) {
         if (!run.digests().isEqual()) {
-            problems.add(new Violation(Promise.REPLICAS_EQUAL, "whole partitions by their digests: " + run.digests()));
+            problems.add(new Violation(Promise.REPLICAS_EQUAL, "partition digests differ: " + run.digests()));
         }
     }
 
@@ -196,7 +195,8 @@ final class Judge {
         if (isChecked(run, Promise.FAULTS_OFTEN)) {
             fewerThanOften(run)
                     .forEach((kind, made) -> problems.add(new Violation(
-                            Promise.FAULTS_OFTEN, kind.label() + " was made " + made + " times, not " + OFTEN)));
+                            Promise.FAULTS_OFTEN,
+                            kind.label() + " was injected " + made + " times, expected at least " + OFTEN)));
         }
     }
 
@@ -229,7 +229,7 @@ final class Judge {
             problems.add(new Violation(
                     Promise.CLIENTS_ENOUGH,
                     "no population at quorum has " + LEAST_CLIENTS + " clients on " + LEAST_KEYS
-                            + " keys with values of which none is put twice"));
+                            + " keys with unique values"));
         }
     }
 
@@ -245,7 +245,8 @@ final class Judge {
         if (rate < leastRate) {
             problems.add(new Violation(
                     Promise.LOAD_ENOUGH,
-                    Math.round(rate) + " operations a second were acknowledged, not " + Math.round(leastRate)));
+                    Math.round(rate) + " operations per second were acknowledged, expected at least "
+                            + Math.round(leastRate)));
         }
     }
 
@@ -268,7 +269,7 @@ final class Judge {
         if (!inexcusable.isEmpty()) {
             problems.add(new Violation(
                     Promise.UNKNOWN_RARE,
-                    inexcusable.size() + " outcomes are unknown far from any fault, for example "
+                    inexcusable.size() + " unknown outcomes are not explained by a fault, for example "
                             + inexcusable.stream().limit(EXAMPLES).toList()));
         }
     }

@@ -284,7 +284,7 @@ class JudgeTest {
                 .orElseThrow());
         assertThat(problems())
                 .extracting(Violation::toString)
-                .containsExactly("FAULTS_OFTEN: 3 to 6 members was made 4 times, not 5");
+                .containsExactly("FAULTS_OFTEN: 3 to 6 members was injected 4 times, expected at least 5");
     }
 
     @Test
@@ -334,18 +334,18 @@ class JudgeTest {
         Path page = report.write(folder);
         assertThat(Files.readString(page))
                 .contains("| no acknowledged write is lost | 1 |")
-                .contains("| no deleted key comes back | 0 |")
+                .contains("| no deleted key reappears | 0 |")
                 .contains("| one-way partition | 1 | 0 | 0 | 2.00, 2.00 | ")
                 .contains("(1 never) | 0.70, 0.70 | 1.50, 1.50 |")
-                .contains("Made less than 5 times: kill -9 1, ")
+                .contains("Injected fewer than 5 times: kill -9 1, ")
                 .contains("chaos-test.svg");
         assertThat(Files.readString(folder.resolve("chaos-test.svg")))
                 .contains("<svg")
                 .contains("class=\"rate\"", "class=\"p99\"", "class=\"nodes\"", "class=\"changes\"")
                 .contains(">kill -9</text>", ">operator killed</text>");
         assertThat(report.lastWords(page, folder))
-                .contains("BROKEN       no acknowledged write is lost")
-                .contains("shown        all replicas are equal");
+                .contains("FAILED       no acknowledged write is lost")
+                .contains("passed       all replicas converge");
     }
 
     private String page(Path folder) throws IOException {
@@ -374,6 +374,22 @@ class JudgeTest {
                 .contains("| 1 of 1 | 50 | recovered after a forced recovery | 2.5 | 1 |")
                 .contains("| replication factor 1 | all disks full | | | not checked |")
                 .contains("| replication factor 5 | all drills | | | not checked |");
+    }
+
+    @Test
+    void theSummaryOfAShortRunReportsTheFaultCountAsNotChecked(@TempDir Path folder) {
+        ChaosReport report = new ChaosReport(run(), List.of(), problems(), "test", "make chaos");
+        assertThat(report.lastWords(folder, folder))
+                .contains("not checked  " + Promise.FAULTS_OFTEN.sentence())
+                .contains("passed       " + Promise.NOTHING_LOST.sentence());
+    }
+
+    @Test
+    void thePageStatesItsCommandAndMachine(@TempDir Path folder) throws IOException {
+        Path page = new ChaosReport(run(), List.of(), problems(), "test", "make chaos").write(folder);
+        assertThat(Files.readString(page))
+                .contains("- Command: `make chaos`")
+                .containsPattern("- Machine: .+, \\d+ cores");
     }
 
     @Test

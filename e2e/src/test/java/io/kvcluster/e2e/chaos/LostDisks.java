@@ -32,7 +32,7 @@ final class LostDisks {
 
     void lose(Shape shape) {
         state.whileNobodyBreaksNodes(() -> {
-            if (!state.awaitWhole("what came before a lost disk")) {
+            if (!state.awaitWhole("the fault preceding a lost disk")) {
                 return;
             }
             List<Member> members = new ArrayList<>();

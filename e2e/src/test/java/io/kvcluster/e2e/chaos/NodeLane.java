@@ -37,7 +37,7 @@ final class NodeLane implements Runnable {
     }
 
     private void one() {
-        if (!state.awaitWhole("what came before") || state.isOver()) {
+        if (!state.awaitWhole("the previous fault") || state.isOver()) {
             return;
         }
         AtomicReference<Chosen> chosen = new AtomicReference<>();

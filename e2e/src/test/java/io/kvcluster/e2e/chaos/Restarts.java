@@ -31,7 +31,7 @@ final class Restarts {
 
     void rolling(Shape shape) {
         state.whileNobodyBreaksNodes(() -> {
-            if (!state.awaitWhole("what came before a rolling restart")) {
+            if (!state.awaitWhole("the fault preceding a rolling restart")) {
                 return;
             }
             AtomicBoolean done = new AtomicBoolean();
@@ -83,7 +83,7 @@ final class Restarts {
 
     /** Leaves the operator stopped. @return how many pods have the new template then; 0 when something is wrong */
     private long rollOutToTheFirst(Shape shape) {
-        if (!state.awaitWhole("what came before mixed templates")) {
+        if (!state.awaitWhole("the fault preceding mixed templates")) {
             return 0;
         }
         patch();

@@ -62,11 +62,11 @@ final class TimelinePlot {
         svg.append(STYLE);
         add("<rect class=\"paper\" width=\"%d\" height=\"%d\" rx=\"8\"/>", WIDTH, height);
         add(
-                "<text class=\"title\" x=\"16\" y=\"26\">Operations and latency, %s, and what was broken or changed</text>",
-                binSeconds == 1 ? "second by second" : binSeconds + " s by " + binSeconds + " s");
+                "<text class=\"title\" x=\"16\" y=\"26\">Throughput and latency (%s), with faults and changes</text>",
+                binSeconds + " s intervals");
         time(bottom);
         double most = highest(Timeline.Second::acknowledged);
-        panel(TOP, "acknowledged a second", most);
+        panel(TOP, "acknowledged op/s", most);
         line("rate", TOP, most, average(Timeline.Second::acknowledged));
         line("bad", TOP, most, average(Timeline.Second::failed));
         int below = TOP + PANEL + GAP;

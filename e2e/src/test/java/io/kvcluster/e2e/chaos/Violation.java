@@ -1,26 +1,27 @@
 package io.kvcluster.e2e.chaos;
 
-/** A broken promise: the run has failed. */
+/** A failed check. Any violation fails the run. */
 record Violation(Promise promise, String what) {
-    /** The promises of the store, and the least that a run must show. */
+    /** The guarantees of the store, and the minimum coverage of a run. */
     enum Promise {
         LINEARIZABLE("operations at quorum and strong are linearizable"),
         NOTHING_STALE("no read at quorum or strong is stale"),
         NOTHING_LOST("no acknowledged write is lost"),
-        NOTHING_RESURRECTED("no deleted key comes back"),
-        NOTHING_INVENTED("no value appears that nobody put"),
-        REPLICAS_EQUAL("all replicas are equal in the end"),
-        RING_WHOLE("the ring is at full strength in the end, nothing moves, each node owns what the ring says"),
-        RECOVERED("all that was broken came back, and all that was asked for was done, in time"),
+        NOTHING_RESURRECTED("no deleted key reappears"),
+        NOTHING_INVENTED("every value read was written by a client"),
+        REPLICAS_EQUAL("all replicas converge"),
+        RING_WHOLE(
+                "the final ring is fully replicated, no partition is moving, and each node owns its assigned partitions"),
+        RECOVERED("every recovery and every requested change completes within its time limit"),
         SERVICE_RESTORED(
-                "after the faults, every key is readable and writable at every level and the cluster is Available, in time"),
+                "after the faults, every key is readable and writable at every level and the cluster is Available within the time limit"),
         SERVICE_DURING_DRILLS(
                 "reads and deletes work with all disks full, and writes work during a quorum change with a member down"),
-        RECOVERY_REQUESTED("the status asks for a forced recovery if data was destroyed, and only then"),
-        FAULTS_OFTEN("every kind of fault was made often enough"),
+        RECOVERY_REQUESTED("the status requests a forced recovery if and only if data was destroyed"),
+        FAULTS_OFTEN("every fault type was injected at least 5 times (runs of 30 minutes or more)"),
         CLIENTS_ENOUGH("at least 10 clients shared at least 50 hot keys, with unique values"),
-        LOAD_ENOUGH("enough operations were acknowledged outside faults"),
-        UNKNOWN_RARE("outcomes are seldom unknown, and only near a fault");
+        LOAD_ENOUGH("throughput between faults reaches the required minimum"),
+        UNKNOWN_RARE("at most 1% of outcomes are unknown, and only during or just after a node fault");
 
         private final String sentence;
 

@@ -8,8 +8,8 @@ package io.kvcluster.e2e.experiments;
  */
 record Asked(Side side, boolean write, double seconds, Answer answer, String key) {
     enum Side {
-        ALONE("the node that is cut off"),
-        OTHERS("the other two");
+        ALONE("isolated node"),
+        OTHERS("majority");
 
         final String label;
 
@@ -20,10 +20,10 @@ record Asked(Side side, boolean write, double seconds, Answer answer, String key
 
     /** The better one first. */
     enum Answer {
-        GIVEN("answered", "#009e73"),
-        STALE("answered, but not the latest write", "#e69f00"),
-        FOLLOWER("left to the leader", "#9aa5b1"),
-        REFUSED("refused", "#d55e00");
+        GIVEN("succeeded", "#009e73"),
+        STALE("stale read", "#e69f00"),
+        FOLLOWER("not the leader", "#9aa5b1"),
+        REFUSED("failed", "#d55e00");
 
         final String label;
         final String colour;

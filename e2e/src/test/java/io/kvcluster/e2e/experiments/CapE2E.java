@@ -46,7 +46,7 @@ final class CapE2E {
         cluster.patchSpec("{\"mode\": \"SingleLeader\", \"quorums\": {\"write\": 2}}");
         cluster.awaitSettled();
         String leader = cluster.status().map(KvClusterStatus::leader).orElseThrow();
-        ways.add(shown("quorum", leader, "a single leader, 2 copies"));
+        ways.add(shown("quorum", leader, "single leader, write quorum 2"));
 
         ResultFolder folder = new ResultFolder();
         CapReport report = new CapReport(ways);

@@ -48,11 +48,11 @@ final class CapPlot {
         add(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"cap\" role=\"img\" viewBox=\"0 0 %d %d\" width=\"%d\" height=\"%d\">",
                 WIDTH, height, WIDTH, height);
-        svg.append("<title>One of three nodes is cut off: who answers</title>\n")
+        svg.append("<title>Responses while one of three nodes is isolated</title>\n")
                 .append(STYLE);
         add("<rect class=\"paper\" width=\"%d\" height=\"%d\" rx=\"8\"/>", WIDTH, height);
         add(
-                "<text class=\"title\" x=\"16\" y=\"26\" font-size=\"15\">One of three nodes is cut off: who answers</text>");
+                "<text class=\"title\" x=\"16\" y=\"26\" font-size=\"15\">Responses while one of three nodes is isolated</text>");
         int x = 16;
         for (Asked.Answer answer : Asked.Answer.values()) {
             add("<rect x=\"%d\" y=\"40\" width=\"10\" height=\"10\" rx=\"2\" fill=\"%s\"/>", x, answer.colour);
@@ -79,7 +79,7 @@ final class CapPlot {
             add("<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%d</text>", pixel(second), height - 22, second);
         }
         add(
-                "<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">seconds since the node was cut off</text>",
+                "<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">seconds since the partition began</text>",
                 (LEFT + RIGHT) / 2, height - 6);
         return svg.append("</svg>\n").toString();
     }

@@ -1,15 +1,18 @@
 package io.kvcluster.e2e.experiments;
 
 import io.kvcluster.client.plot.HtmlPage;
+import io.kvcluster.e2e.result.Machine;
 import java.util.List;
 import java.util.Locale;
 
 /** The page of {@code make cap}. */
 final class CapReport {
-    private static final String TITLE = "A partition: consistency or availability";
-    private static final String HOW =
-            "Three nodes on one machine; one is cut off from the other two, and clients ask both sides all the time. A read that does not show the latest"
-                    + " acknowledged write of its key, from whichever side, counts as stale. With a single leader it is the leader that is cut off, and followers leave writes to it.";
+    private static final String TITLE = "Consistency and availability during a network partition";
+    private static final String HOW = "Three nodes run on one machine (" + Machine.describe()
+            + "). One node is isolated from the other two while clients send requests to both sides."
+            + " A read is stale if it misses the latest acknowledged write of its key on either side."
+            + " In single-leader mode the leader is isolated, and followers reject writes.";
+    private static final String CONFLICTS = "If a key was written on both sides, the later write wins.";
 
     private final List<CapWay> ways;
 
@@ -22,10 +25,11 @@ final class CapReport {
                 .append(TITLE)
                 .append("\n\n`make cap`: ")
                 .append(HOW)
-                .append("\n\n![who answers](cap.svg)\n\n")
-                .append("While the node is cut off, % of the requests there and at the other two:\n\n")
+                .append("\n\n![responses during the partition](cap.svg)\n\n")
                 .append(
-                        "| | writes taken | reads answered | of these stale | keys written on both sides | as before after, s |\n|---|---|---|---|---|---|\n");
+                        "Percentage of requests during the partition, on the isolated node and on the majority side:\n\n")
+                .append(
+                        "| | writes accepted | reads served | stale reads | keys written on both sides | recovery time, s |\n|---|---|---|---|---|---|\n");
         for (CapWay way : ways) {
             page.append(String.format(
                     Locale.ROOT,
@@ -40,8 +44,7 @@ final class CapReport {
                     way.conflicts(),
                     way.healedSeconds()));
         }
-        return page.append("\nOf a key that was written on both sides one value is left: the later one.\n")
-                .toString();
+        return page.append("\n" + CONFLICTS + "\n").toString();
     }
 
     private static double given(CapWay way, Asked.Side side, boolean write) {
@@ -51,10 +54,11 @@ final class CapReport {
     String html() {
         HtmlPage page = new HtmlPage(TITLE)
                 .add("<h1>%s</h1><p class=\"soft\">%s</p>", TITLE, HOW)
+                .add("<code class=\"command\">%s</code>", "make cap")
                 .raw("<div class=\"plots\" style=\"grid-template-columns:1fr\">" + CapPlot.of(ways) + "</div>\n")
                 .raw(
-                        "<h2>While the node is cut off</h2><div class=\"scroll\"><table><tr><th></th><th>writes taken there</th><th>by the other two</th>"
-                                + "<th>reads answered there</th><th>by the other two</th><th>stale there</th><th>keys written on both sides</th><th>as before after</th></tr>");
+                        "<h2>During the partition</h2><div class=\"scroll\"><table><tr><th></th><th>writes accepted, isolated node</th><th>writes accepted, majority</th>"
+                                + "<th>reads served, isolated node</th><th>reads served, majority</th><th>stale reads, isolated node</th><th>keys written on both sides</th><th>recovery time</th></tr>");
         for (CapWay way : ways) {
             page.add(
                     "<tr><td>%s</td><td>%.0f %%</td><td>%.0f %%</td><td>%.0f %%</td><td>%.0f %%</td><td>%.0f %%</td><td>%s</td><td>%.2f s</td></tr>",
@@ -67,8 +71,6 @@ final class CapReport {
                     way.conflicts(),
                     way.healedSeconds());
         }
-        return page.raw("</table></div>\n")
-                .add("<p>Of a key that was written on both sides one value is left: the later one.</p>")
-                .end();
+        return page.raw("</table></div>\n").add("<p>%s</p>", CONFLICTS).end();
     }
 }

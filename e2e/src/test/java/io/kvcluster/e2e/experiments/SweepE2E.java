@@ -13,6 +13,7 @@ import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Digests;
 import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.result.Machine;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
@@ -134,11 +135,16 @@ final class SweepE2E {
     }
 
     private static void publish(List<SweepStep> steps) {
-        String setting = MEMBERS + " members on one machine with "
-                + Runtime.getRuntime().availableProcessors() + " processors, " + WRITES + " writes at once, " + ROUNDS
-                + " times; what the leader sends to a follower waits 0 to " + DELAY_MILLIS + " ms by chance.";
-        String command = "make sweep" + (WRITES == 100 ? "" : " WRITES=" + WRITES)
-                + (DELAY_MILLIS == 1_000 ? "" : " DELAY=" + DELAY_MILLIS);
+        String setting = MEMBERS + " members run on one machine (" + Machine.describe()
+                + "). Each write quorum is measured in " + ROUNDS + " rounds of " + WRITES
+                + " concurrent writes. Replication to each follower is delayed by a random 0 to " + DELAY_MILLIS
+                + " ms.";
+        String command = "make sweep"
+                + Settings.text("sweep.copies")
+                        .filter(copies -> !copies.equals("1 2 3 4 5"))
+                        .map(copies -> " COPIES=\"" + copies + "\"")
+                        .orElse("")
+                + (WRITES == 100 ? "" : " WRITES=" + WRITES) + (DELAY_MILLIS == 1_000 ? "" : " DELAY=" + DELAY_MILLIS);
         SweepReport report = new SweepReport(setting, command, steps);
         ResultFolder folder = new ResultFolder();
         folder.write("sweep.md", report.markdown());

@@ -23,8 +23,8 @@ final class SweepReport {
 
     String latencyPlot() {
         return LineChart.of(
-                        "Latency of a write, by the copies that make one",
-                        "copies",
+                        "Write latency by write quorum",
+                        "write quorum",
                         "ms",
                         List.of(
                                 line("median", step -> step.percentile(50)),
@@ -45,23 +45,21 @@ final class SweepReport {
 
     String stalePlot() {
         return new BarChart(
-                        "Followers that do not show a write when it is acknowledged",
+                        "Stale followers when a write is acknowledged",
                         "%",
-                        steps.stream()
-                                .map(step -> step.copies() == 1 ? "1 copy" : step.copies() + " copies")
-                                .toList(),
+                        steps.stream().map(step -> "quorum " + step.copies()).toList(),
                         List.of("stale"),
                         List.of(steps.stream().map(SweepStep::stalePercent).toList()))
                 .svg();
     }
 
     String html() {
-        HtmlPage page = new HtmlPage("A single leader: copies of a write")
-                .add("<h1>A single leader: copies of a write</h1><p class=\"soft\">%s</p>", setting)
+        HtmlPage page = new HtmlPage("Write quorum in single-leader mode")
+                .add("<h1>Write quorum in single-leader mode</h1><p class=\"soft\">%s</p>", setting)
                 .add("<code class=\"command\">%s</code>", command)
                 .raw(
-                        "<div class=\"scroll\"><table><tr><th>copies</th><th>acknowledged</th><th>p50</th><th>p95</th><th>p99</th>"
-                                + "<th>stale followers</th><th>all equal after</th></tr>");
+                        "<div class=\"scroll\"><table><tr><th>write quorum</th><th>acknowledged</th><th>p50</th><th>p95</th><th>p99</th>"
+                                + "<th>stale followers</th><th>convergence time</th></tr>");
         for (SweepStep step : steps) {
             page.add(
                     "<tr><td>%s</td><td>%s of %s</td><td>%.0f ms</td><td>%.0f ms</td><td>%.0f ms</td><td>%.0f %%</td><td>%.2f s</td></tr>",
@@ -81,13 +79,14 @@ final class SweepReport {
     }
 
     private static final String HOW =
-            "All writes of a round are in flight at once. As soon as one is acknowledged, each follower is asked for the key at level local: stale is who"
-                    + " does not show it yet. Equal is when the roots of all trees are.";
+            "All writes of a round are concurrent. When a write is acknowledged, its key is read from each follower at level local. A follower is stale if it"
+                    + " does not return the write yet. The replicas have converged when their Merkle tree roots are equal.";
 
     String markdown() {
-        StringBuilder page = new StringBuilder("# Copies of a write\n\n`" + command + "`: " + setting + "\n\n")
+        StringBuilder page = new StringBuilder(
+                        "# Write quorum in single-leader mode\n\n`" + command + "`: " + setting + "\n\n")
                 .append(
-                        "| copies | acknowledged | p50, ms | p95, ms | p99, ms | stale followers, % | all equal after, s |\n")
+                        "| write quorum | acknowledged | p50, ms | p95, ms | p99, ms | stale followers, % | convergence time, s |\n")
                 .append("|---|---|---|---|---|---|---|\n");
         for (SweepStep step : steps) {
             page.append(String.format(

@@ -1,4 +1,4 @@
-/** What the product does, shown in plots: {@code make sweep}, {@code make cap}. They run on one machine, with faults on purpose. */
+/** The experiments of {@code make sweep} and {@code make cap}. They inject faults in local mode and write results pages with plots. */
 @NullMarked
 package io.kvcluster.e2e.experiments;
 

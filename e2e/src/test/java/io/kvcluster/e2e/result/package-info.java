@@ -1,4 +1,4 @@
-/** The numbers that a run states. */
+/** Records measurements, wall-clock limits and the description of the machine. */
 @NullMarked
 package io.kvcluster.e2e.result;
 

@@ -9,25 +9,28 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One store with the process of its callers, and what was measured of it. */
+/** One store under test, with its load driver process and its measurements. */
 final class Contender implements AutoCloseable {
     private static final double TICKS_PER_SECOND = 100;
 
     /**
-     * @param p50 in milliseconds, as {@code p99}
-     * @param servers processor time of the store, in microseconds for each operation
-     * @param callers the same of the process that asks it
+     * The result of one round.
+     *
+     * @param p50 median latency in milliseconds
+     * @param p99 99th percentile latency in milliseconds
+     * @param servers CPU time of the servers, in microseconds per operation
+     * @param callers CPU time of the load driver, in microseconds per operation
      */
     record Run(double perSecond, double p50, double p99, double servers, double callers) {}
 
     private final String name;
     private final List<String> servers;
     private final Process driver;
-    private final Writer orders;
-    private final BufferedReader answers;
+    private final Writer commands;
+    private final BufferedReader results;
     private final List<Run> runs = new ArrayList<>();
 
-    /** @param pids of its servers, with commas */
+    /** @param pids comma-separated process IDs of the store's servers */
     Contender(String name, String addresses, String pids, double reads) throws IOException {
         this.name = name;
         this.servers = List.of(pids.split(","));
@@ -43,8 +46,8 @@ final class Contender implements AutoCloseable {
         this.driver = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        this.orders = driver.outputWriter(StandardCharsets.UTF_8);
-        this.answers = driver.inputReader(StandardCharsets.UTF_8);
+        this.commands = driver.outputWriter(StandardCharsets.UTF_8);
+        this.results = driver.inputReader(StandardCharsets.UTF_8);
     }
 
     String name() {
@@ -67,13 +70,13 @@ final class Contender implements AutoCloseable {
         List<String> callers = List.of(Long.toString(driver.pid()));
         double serversBefore = cpuSeconds(servers);
         double callersBefore = cpuSeconds(callers);
-        orders.write(seconds + "\n");
-        orders.flush();
-        String answer = answers.readLine();
-        if (answer == null) {
-            throw new IllegalStateException("the callers of " + name + " ended; what they said stands above");
+        commands.write(seconds + "\n");
+        commands.flush();
+        String result = results.readLine();
+        if (result == null) {
+            throw new IllegalStateException("the load driver for " + name + " exited; see its output above");
         }
-        String[] parts = answer.split(",");
+        String[] parts = result.split(",");
         double operations = Double.parseDouble(parts[0]);
         return new Run(
                 operations / seconds,
@@ -95,6 +98,6 @@ final class Contender implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        orders.close();
+        commands.close();
     }
 }

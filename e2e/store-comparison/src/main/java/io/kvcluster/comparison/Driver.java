@@ -8,25 +8,26 @@ import java.util.Locale;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /**
- * The callers of one store, in a process of their own that lives as long as the benchmark: a client is as warm as its store, and no other one's
- * calls shape its code. Each line of standard input is a run's seconds; the answer is operations, and their p50 and p99 in microseconds.
+ * Generates the load for one store. Each store has its own driver process for the whole benchmark, so its client stays
+ * warm and other clients do not affect JIT compilation. Each input line is the duration of a round in seconds. Each
+ * output line has the operation count, p50 and p99 in microseconds.
  */
 final class Driver {
     private static final int CALLERS = 50;
 
     private Driver() {}
 
-    /** Fills the store first. */
+    /** Loads all keys, then runs the requested rounds. */
     public static void main(String[] args) throws Exception {
-        PrintStream answers = System.out;
-        System.setOut(System.err); // libraries may print
+        PrintStream results = System.out;
+        System.setOut(System.err); // keeps library output out of the results
         try (Peer peer = Peer.of(args[0], args[1])) {
             Load load = new Load(peer, args[0] + "/", CALLERS, Double.parseDouble(args[2]));
             load.fill();
             BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String seconds = lines.readLine(); seconds != null; seconds = lines.readLine()) {
                 ConcurrentHistogram micros = load.run(Double.parseDouble(seconds));
-                answers.printf(
+                results.printf(
                         Locale.ROOT,
                         "%d,%d,%d%n",
                         micros.getTotalCount(),
@@ -34,6 +35,6 @@ final class Driver {
                         micros.getValueAtPercentile(99));
             }
         }
-        System.exit(0); // clients of others leave threads behind
+        System.exit(0); // third-party clients leave threads running
     }
 }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Linearizable reads, which are its default. Callers are spread over its members. */
+/** Accesses etcd with its default linearizable reads. Callers are distributed across the members. */
 final class EtcdPeer implements Peer {
     private final List<Client> clients;
     private final AtomicInteger next = new AtomicInteger();

@@ -25,7 +25,7 @@ final class KvclusterPeer implements Peer {
                 .map(node -> Address.parse(node, KvClientConfig.DEFAULT_PORT))
                 .toArray(Address[]::new)));
         if (!client.awaitConnected(Duration.ofSeconds(10))) {
-            throw new IllegalStateException("not connected with " + client.unconnected());
+            throw new IllegalStateException("failed to connect to " + client.unconnected());
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** Blocking callers, each with one operation after the other, on keys of which few are used most. */
+/** A closed-loop workload of blocking callers on keys with a Zipfian distribution. */
 final class Load {
     private static final int KEYS = 20_000;
     private static final int VALUE_BYTES = 1_024;
@@ -19,8 +19,9 @@ final class Load {
     private final byte[] value = new byte[VALUE_BYTES];
 
     /**
-     * @param prefix of the keys: each level has its own, since a key that was written at strong stays with its group
-     * @param reads share of the operations
+     * @param prefix key prefix; each consistency level needs its own, because a key written at {@code strong} stays
+     *     Raft-owned
+     * @param reads fraction of operations that are reads
      */
     Load(Peer peer, String prefix, int callers, double reads) {
         this.prefix = prefix;
@@ -31,7 +32,7 @@ final class Load {
         }
     }
 
-    /** Times of all operations in microseconds. */
+    /** Runs the workload and returns the latencies in microseconds. */
     ConcurrentHistogram run(double seconds) throws Exception {
         ConcurrentHistogram micros = new ConcurrentHistogram(60_000_000L, 3);
         AtomicReference<Exception> failed = new AtomicReference<>();

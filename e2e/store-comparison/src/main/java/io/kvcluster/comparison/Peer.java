@@ -1,6 +1,9 @@
 package io.kvcluster.comparison;
 
-/** A store under load. One caller at a time uses a {@link Caller}; calls block until the store has answered. */
+/**
+ * A client of a store under test. Each {@link Caller} is used by one thread at a time, and its calls block until the
+ * store responds.
+ */
 interface Peer extends AutoCloseable {
     Caller caller();
 
@@ -14,7 +17,10 @@ interface Peer extends AutoCloseable {
         boolean get(String key) throws Exception;
     }
 
-    /** @param name of the store and, after a colon, how it is used. @param addresses of its nodes, with commas */
+    /**
+     * @param name {@code kvcluster:LEVEL}, {@code etcd} or {@code redis}
+     * @param addresses comma-separated node addresses
+     */
     static Peer of(String name, String addresses) {
         String[] nodes = addresses.split(",");
         return switch (name.split(":")[0]) {

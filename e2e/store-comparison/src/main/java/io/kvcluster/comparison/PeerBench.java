@@ -12,8 +12,11 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * {@code RUNS SECONDS WARM FOLDER COMMAND STORE...}: warms every store up, measures them in turn, and writes the page into the folder. A store is
- * {@code NAME=ADDRESSES=PIDS}. COMMAND is what the page says one has to type for it.
+ * Warms up each store, measures the stores in alternating rounds, and writes the results page.
+ *
+ * <p>Arguments: {@code RUNS SECONDS WARM FOLDER COMMAND STORE...}, where a store is {@code NAME=ADDRESSES=PIDS}. The
+ * page quotes COMMAND and the system properties {@code comparison.cpu} (CPU model) and {@code comparison.versions}
+ * (versions of the stores).
  */
 public final class PeerBench {
     private static final double READS = 0.5;
@@ -47,23 +50,29 @@ public final class PeerBench {
     }
 
     private static void write(Path folder, String command, int runs, List<Contender> stores) throws IOException {
-        StringBuilder page = new StringBuilder("# Beside other stores\n\n`")
+        StringBuilder page = new StringBuilder("# Comparison with other stores\n\n- Command: `")
                 .append(command)
-                .append("`: three nodes of each store and the load on one machine with ")
+                .append("`\n- Machine: ")
+                .append(System.getProperty("comparison.cpu", "unknown CPU"))
+                .append(", ")
                 .append(Runtime.getRuntime().availableProcessors())
+                .append(" cores\n- Versions: ")
+                .append(System.getProperty("comparison.versions", "unknown"))
                 .append(
-                        " processors, 50 blocking callers, half reads, 20,000 zipfian keys, values of 1 KiB. Stores and callers are warm. The stores take")
-                .append(" turns; middle value of ")
+                        "\n\nThree nodes of each store and the load run on one machine. The load has 50 blocking callers, 50% reads,\n")
+                .append(
+                        "20,000 keys with a Zipfian distribution and 1 KiB values. Servers and clients are warmed up first.\n")
+                .append("The stores are measured in alternation. Each figure is the median of ")
                 .append(runs)
-                .append(" runs, with the least and the greatest rate. Processor time is of each operation.\n\n")
+                .append(" rounds. CPU time is per operation.\n\n")
                 .append(
-                        "| store | op/s | | p50, ms | p99, ms | CPU of its servers, µs | CPU of the callers, µs |\n|---|---|---|---|---|---|---|\n");
+                        "| store | op/s | range, op/s | p50, ms | p99, ms | server CPU, µs | client CPU, µs |\n|---|---|---|---|---|---|---|\n");
         for (Contender store : stores) {
             page.append(String.format(
                     Locale.ROOT,
                     "| %s | %,.0f | %,.0f to %,.0f | %.2f | %.2f | %.0f | %.0f |%n",
                     title(store),
-                    middle(store, Contender.Run::perSecond),
+                    median(store, Contender.Run::perSecond),
                     store.runs().stream()
                             .mapToDouble(Contender.Run::perSecond)
                             .min()
@@ -72,29 +81,33 @@ public final class PeerBench {
                             .mapToDouble(Contender.Run::perSecond)
                             .max()
                             .orElse(0),
-                    middle(store, Contender.Run::p50),
-                    middle(store, Contender.Run::p99),
-                    middle(store, Contender.Run::servers),
-                    middle(store, Contender.Run::callers)));
+                    median(store, Contender.Run::p50),
+                    median(store, Contender.Run::p99),
+                    median(store, Contender.Run::servers),
+                    median(store, Contender.Run::callers)));
         }
         page.append("\n![rates](peers.svg)\n");
         ratios(page, stores);
         Files.writeString(folder.resolve("peers.md"), page);
         List<String> names = stores.stream().map(PeerBench::title).toList();
         List<Double> rates = stores.stream()
-                .map(store -> middle(store, Contender.Run::perSecond))
+                .map(store -> median(store, Contender.Run::perSecond))
                 .toList();
         Files.writeString(
                 folder.resolve("peers.svg"),
-                new BarChart("Half reads, 50 callers", "op/s", names, List.of("op/s"), List.of(rates)).svg());
+                new BarChart("Throughput with 50% reads and 50 callers", "op/s", names, List.of("op/s"), List.of(rates))
+                        .svg());
         System.out.println(page);
     }
 
-    /** Of two runs that followed each other: what else the machine did changes less between them than from turn to turn. */
+    /**
+     * Appends throughput ratios. They compare runs of the same round, because background load varies less within a
+     * round than between rounds.
+     */
     private static void ratios(StringBuilder page, List<Contender> stores) {
         page.append(
-                "\nHow many times as fast one store was as another in the same turn: median, and quartiles.\n\n| |");
-        stores.forEach(each -> page.append(" than ").append(title(each)).append(" |"));
+                "\nThroughput of the row's store divided by that of the column's store in the same round (median and quartiles):\n\n| |");
+        stores.forEach(each -> page.append(" ").append(title(each)).append(" |"));
         page.append("\n|---|").append("---|".repeat(stores.size())).append('\n');
         for (Contender store : stores) {
             page.append("| ").append(title(store)).append(" |");
@@ -114,16 +127,16 @@ public final class PeerBench {
         return String.format(
                 Locale.ROOT,
                 " %.2f (%.2f to %.2f) |",
-                middle(ratios),
+                median(ratios),
                 ratios[ratios.length / 4],
                 ratios[ratios.length * 3 / 4]);
     }
 
-    private static double middle(Contender store, ToDoubleFunction<Contender.Run> figure) {
-        return middle(store.runs().stream().mapToDouble(figure).sorted().toArray());
+    private static double median(Contender store, ToDoubleFunction<Contender.Run> figure) {
+        return median(store.runs().stream().mapToDouble(figure).sorted().toArray());
     }
 
-    private static double middle(double[] sorted) {
+    private static double median(double[] sorted) {
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 

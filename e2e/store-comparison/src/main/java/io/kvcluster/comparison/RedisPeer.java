@@ -8,7 +8,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
 
-/** Each write waits until one replica has it. */
+/** Accesses Redis. Each write waits for the acknowledgement of one replica. */
 final class RedisPeer implements Peer {
     private static final int WAIT_MILLIS = 10_000;
 
@@ -31,7 +31,8 @@ final class RedisPeer implements Peer {
                 Response<Long> replicas = both.waitReplicas(1, WAIT_MILLIS);
                 both.sync();
                 if (replicas.get() < 1) {
-                    throw new IllegalStateException("no replica has the write");
+                    throw new IllegalStateException(
+                            "no Redis replica acknowledged the write within " + WAIT_MILLIS + " ms");
                 }
             }
 
