@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/** Prints the libraries below a folder with their licences, as their POMs in the Maven repository name them, and their notices. */
+/** Prints each library under a directory with its notices and with the licence declared by its POM in the Maven repository. */
 final class Licences {
-    /** Of those whose POM is silent. */
+    /** Licences of libraries whose POM declares none. */
     private static final Map<String, String> KNOWN =
             Map.of("jcip-annotations-1.0", "Creative Commons Attribution License 2.5");
 
@@ -35,20 +35,23 @@ final class Licences {
             files.filter(file -> file.toString().endsWith(".pom"))
                     .forEach(file -> poms.putIfAbsent(file.getFileName().toString(), file));
         }
-        System.out.println("kvcluster\nLicensed under the Apache License 2.0 (LICENSE). It contains these libraries:\n");
+        System.out.println(
+                "kvcluster\nLicensed under the Apache License 2.0 (LICENSE). It contains these libraries:\n");
         List<String> unknown = new ArrayList<>();
         Map<String, List<String>> notices = new TreeMap<>();
         libraries.forEach((name, file) -> {
             String artifact = name.substring(0, name.length() - ".jar".length());
             if (!poms.containsKey(artifact + ".pom")) {
-                return; // ours
+                return; // a kvcluster module
             }
             String licence = KNOWN.getOrDefault(artifact, licence(poms, artifact + ".pom"));
             System.out.printf("%-55s %s%n", artifact, licence);
             if (licence.isEmpty()) {
                 unknown.add(artifact);
             }
-            notice(file).ifPresent(text -> notices.computeIfAbsent(text, _ -> new ArrayList<>()).add(artifact));
+            notice(file)
+                    .ifPresent(text -> notices.computeIfAbsent(text, _ -> new ArrayList<>())
+                            .add(artifact));
         });
         notices.forEach((text, of) -> System.out.println("\n--- notice of " + String.join(", ", of) + "\n\n" + text));
         if (!unknown.isEmpty()) {
@@ -57,14 +60,17 @@ final class Licences {
         }
     }
 
-    /** Of the POM, else of its parent, and so on. */
+    /** Returns the licences of the POM, or of its nearest ancestor that declares any. */
     private static String licence(Map<String, Path> poms, String name) {
         Path pom = poms.get(name);
         if (pom == null) {
             return "";
         }
         String text = read(pom);
-        String named = LICENCE.matcher(text).results().map(found -> found.group(1)).distinct()
+        String named = LICENCE.matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .distinct()
                 .collect(Collectors.joining(" or "));
         Matcher parent = PARENT.matcher(text);
         return !named.isEmpty() || !parent.find()
@@ -81,7 +87,8 @@ final class Licences {
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             for (ZipEntry entry : java.util.Collections.list(zip.entries())) {
                 if (entry.getName().matches("META-INF/NOTICE(\\.txt|\\.md)?")) {
-                    return java.util.Optional.of(new String(zip.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8).strip());
+                    return java.util.Optional.of(
+                            new String(zip.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8).strip());
                 }
             }
             return java.util.Optional.empty();

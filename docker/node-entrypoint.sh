@@ -1,13 +1,16 @@
 #!/bin/sh
-# Starts the storage node with memory flags that follow from the container's memory limit. Without a limit it assumes 1 GiB; requests have no effect.
-#   heap = 40 % of the limit, 96 MiB .. 4 GiB     direct = 15 %, at least 64 MiB, in two arenas of the network's buffers
-#   metaspace 128 MiB at most (256 with the tracing agent)     compiled code 96 MiB at most
-# The rest is for threads and the page cache of the mapped index and the log.
-# Short headers of objects and large pages of memory spare a tenth of the processor time: more of what an operation touches is in its caches.
-# What the compilers leave free goes back to the machine once a minute: 13 to 20 MiB a node.
-# Netty would follow one buffer in 128 to see whether it leaks, with a stack trace each: tests do that.
-# Large methods are compiled on their own, not again inside each caller: that spares the optimizing compiler much work after a start. It takes a
-# method after 8,192 calls instead of 2,048, so that fewer of those that only a start needs come before those of requests.
+# Starts the storage node with JVM memory sized from the container's memory limit. Without a limit it assumes 1 GiB; requests have no effect.
+#   heap           40% of the limit, between 96 MiB and 4 GiB
+#   direct memory  15% of the limit, at least 64 MiB, in two Netty arenas
+#   metaspace      at most 128 MiB (256 MiB with the tracing agent)
+#   code cache     at most 96 MiB
+# The remainder is for thread stacks and for the page cache of the mapped index and the log.
+#
+# Compact object headers and transparent huge pages reduce CPU time by 10%, through fewer cache misses.
+# Trimming the native heap once a minute returns 13 to 20 MiB that the JIT compilers have freed.
+# Netty's leak detection records a stack trace for one buffer in 128, so only tests enable it.
+# Lower inlining limits compile large methods once instead of in each caller, which shortens warm-up.
+# Queuing a method for the optimizing compiler after 8,192 calls instead of 2,048 keeps startup code from delaying request code.
 set -eu
 limit=$(cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null || echo max)
 case "$limit" in max | "" | *[!0-9]*) limit=1073741824 ;; esac
@@ -28,7 +31,7 @@ if [ -n "${OTEL_EXPORTER_OTLP_ENDPOINT:-}" ]; then
     agent="-javaagent:/app/opentelemetry-javaagent.jar"
     metaspace=256
 fi
-cache="" # the JVM takes none together with an agent
+cache="" # the JVM cannot use the AOT cache together with an agent
 if [ -z "$agent" ] && [ -f /app/start.cache ]; then cache="-XX:AOTCache=/app/start.cache"; fi
 # The AOT cache must contain no machine code: the JVM would run it on a CPU that lacks features of the build machine.
 portable="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Lets a node work with two others and clients once while the image is built: the JVM keeps the classes that it loaded and linked, and the
-# profiles of hot methods. Every start takes half the time, and the first clients do not wait. The node is started as in production, so that its
-# flags are those of later starts. What fails here fails the build.
+# Creates the node's AOT cache during the image build, by running the node with two peers and some clients. The cache holds the loaded and linked
+# classes and the profiles of hot methods. It halves the startup time and speeds up the first requests. The node starts through the production
+# entrypoint so that its JVM flags match later starts. A failure here fails the build.
 set -eu
 data=$(mktemp -d)
 JAVA_OPTS="-Xms160m -Xmx160m -XX:AOTCacheOutput=/app/start.cache" java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Starts the operator. It keeps informer caches on the heap: half of the container's limit.
+# Starts the operator. The heap, which holds the informer caches, gets half of the container's memory limit.
 set -eu
 agent=""
 if [ -n "${OTEL_EXPORTER_OTLP_ENDPOINT:-}" ]; then agent="-javaagent:/app/opentelemetry-javaagent.jar"; fi
-cache="" # the JVM takes none together with an agent
+cache="" # the JVM cannot use the AOT cache together with an agent
 if [ -z "$agent" ] && [ -f /app/start.cache ]; then cache="-XX:AOTCache=/app/start.cache"; fi
 # The AOT cache must contain no machine code: the JVM would run it on a CPU that lacks features of the build machine.
 portable="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>history</artifactId>
-  <description>Histories of operations and the checkers that judge them; used by tests of other modules.</description>
+  <description>Records operation histories and checks their consistency. Used by the tests of other modules.</description>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>

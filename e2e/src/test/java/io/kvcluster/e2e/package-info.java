@@ -1,6 +1,6 @@
 /**
- * Scenarios against a running product: actions of users, faults, and the guarantees that hold all the same. The scenarios are the
- * same on every {@link io.kvcluster.e2e.testbed.Target}, which hides the differences between targets.
+ * End-to-end tests of the running product. Scenarios perform user actions, inject faults and check guarantees. They run unchanged on every
+ * {@link io.kvcluster.e2e.testbed.Target}.
  */
 @NullMarked
 package io.kvcluster.e2e;

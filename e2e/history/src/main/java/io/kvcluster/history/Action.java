@@ -3,14 +3,15 @@ package io.kvcluster.history;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a client asked of one key. */
+/** A client's request on one key. */
 public sealed interface Action {
     record Get() implements Action {}
 
     /**
-     * A value must be put at most once per key; a retried put is one operation from its first try to its last.
+     * A write of a value that is unique for its key. A retried put is one operation, from the first attempt to the
+     * last.
      *
-     * @param over what it replaces, or nothing happens (compare-and-set); null when it does not ask
+     * @param over the expected current value of a compare-and-set, or null for an unconditional put
      */
     record Put(String value, @Nullable String over) implements Action {
         public Put {
@@ -28,7 +29,7 @@ public sealed interface Action {
         return new Put(value, null);
     }
 
-    /** Compare-and-set. */
+    /** Returns a compare-and-set. */
     static Action replace(String over, String value) {
         return new Put(value, over);
     }

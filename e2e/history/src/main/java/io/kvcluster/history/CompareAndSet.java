@@ -9,9 +9,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A put over a value takes effect only when that is what the register holds: nothing is between the two. So values that replaced each
- * other are judged as one, which must hold without a break from its first put to the last read of any of them; and nothing is replaced
- * twice. That the values also came in this order is judged by {@link Linearizability}, where a put over a value counts as a read of it, too.
+ * Checks that compare-and-set is atomic: no write takes effect between the comparison and the update.
+ *
+ * <p>No value may be replaced twice. A chain of values that replaced each other is merged into one value, which the
+ * register must hold continuously from the first put to the last read of the chain. Each acknowledged compare-and-set
+ * counts as a read of that value, and {@link Linearizability} checks the merged history.
  */
 public final class CompareAndSet implements HistoryCheck {
     private final Linearizability linearizable = new Linearizability();
@@ -42,12 +44,12 @@ public final class CompareAndSet implements HistoryCheck {
     /** One key's operations. */
     private static final class OfKey {
         private final List<Operation> operations;
-        /** By value: the one that it replaced. */
+        /** Maps each value to the value that it replaced. */
         private final Map<String, String> replaced = new HashMap<>();
 
         OfKey(List<Operation> operations) {
             this.operations = operations;
-            Set<String> held = new HashSet<>(); // somebody saw it, or its put was acknowledged
+            Set<String> held = new HashSet<>(); // values that were read or whose put was acknowledged
             for (Operation operation : operations) {
                 if (operation.outcome() instanceof Outcome.Found(String value)) {
                     held.add(value);
@@ -64,7 +66,7 @@ public final class CompareAndSet implements HistoryCheck {
             for (String each : List.copyOf(held)) {
                 String value = each;
                 while (over.containsKey(value) && !replaced.containsKey(value)) {
-                    replaced.put(value, over.get(value)); // which was held, then
+                    replaced.put(value, over.get(value)); // the register must also have held the expected value
                     value = over.get(value);
                 }
             }
@@ -88,7 +90,7 @@ public final class CompareAndSet implements HistoryCheck {
             return violations;
         }
 
-        /** Each value that replaced another one counts as that one. */
+        /** Returns the operations with each chain of replacements merged into its first value. */
         List<Operation> joined() {
             List<Operation> joined = new ArrayList<>();
             for (Operation operation : operations) {

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * From a key whose operations have no order to the few that show it. First the shortest prefix in time that is already
- * impossible; then everything is left out that may be left out without making a legal history illegal (reads, unread
- * puts, deletes that explain no read) as long as the rest stays impossible.
+ * Shrinks the non-linearizable history of one key to a small counterexample. It finds the shortest non-linearizable
+ * prefix, then removes operations while the rest stays non-linearizable. It removes only operations whose absence
+ * cannot make a valid history invalid: reads, unread puts, and deletes that explain no read.
  */
 final class Explanation {
     private final String key;
@@ -42,7 +42,7 @@ final class Explanation {
                 .distinct()
                 .toArray();
         int low = 0;
-        int high = ends.length - 1; // the whole is impossible
+        int high = ends.length - 1; // the full history is known to be non-linearizable
         while (low < high) {
             int middle = (low + high) >>> 1;
             if (Linearizability.impossible(key, prefix(ends[middle]), stateLimit)) {
@@ -105,7 +105,7 @@ final class Explanation {
                                 other -> other.outcome() instanceof Outcome.Found(String seen) && seen.equals(value));
     }
 
-    /** A delete that no read of nothing can have seen is only a burden; without such reads all deletes are. */
+    /** Removes deletes that cannot explain any read of an absent value. */
     private void leaveOutIdleDeletes() {
         Register register = Register.of(key, core);
         leaveOut(operation -> operation.action() instanceof Action.Delete
@@ -127,9 +127,9 @@ final class Explanation {
         boolean lost = register.absentReads().stream().anyMatch(read -> nothingExplains(read, register));
         return lost
                 ? new Violation(
-                        Anomaly.LOST_WRITE, key, "read found nothing, and no delete can explain it in any order", shown)
+                        Anomaly.LOST_WRITE, key, "read found no value, and no delete explains it in any order", shown)
                 : new Violation(
-                        Anomaly.NOT_LINEARIZABLE, key, "no order of these operations explains their answers", shown);
+                        Anomaly.NOT_LINEARIZABLE, key, "no order of these operations explains their results", shown);
     }
 
     private static boolean nothingExplains(Operation read, Register register) {

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What clients saw: operations in the order of their invocation. Immutable.
+ * An immutable list of client operations.
  *
- * @param operations sorted by invocation time, then id
+ * @param operations sorted by invocation time, then ID
  */
 public record History(List<Operation> operations) {
 
     private static final Comparator<Operation> BY_INVOCATION =
             Comparator.comparingLong(Operation::invokedNanos).thenComparingLong(Operation::id);
 
-    /** @throws IllegalArgumentException when an id or a put value of one key occurs twice */
+    /** @throws IllegalArgumentException if an ID occurs twice, or a value is put twice under one key */
     public History {
         operations = operations.stream().sorted(BY_INVOCATION).toList();
         rejectDuplicates(operations);
@@ -28,9 +28,9 @@ public record History(List<Operation> operations) {
     }
 
     /**
-     * An invocation without completion (its client was killed, or is still at it) becomes Unknown.
+     * Builds a history from events. An invocation without a completion gets an unknown outcome.
      *
-     * @throws IllegalArgumentException for a completion without invocation, or a second one
+     * @throws IllegalArgumentException if a completion has no invocation or is repeated
      */
     public static History ofEvents(Iterable<? extends HistoryEvent> events) {
         Map<Long, HistoryEvent.Invoked> open = new LinkedHashMap<>();
@@ -47,8 +47,8 @@ public record History(List<Operation> operations) {
                 case HistoryEvent.Completed completed -> {
                     HistoryEvent.Invoked invoked = open.remove(completed.id());
                     if (invoked == null) {
-                        throw new IllegalArgumentException(
-                                "operation " + completed.id() + " completes but is not open: no invocation, or twice");
+                        throw new IllegalArgumentException("operation " + completed.id()
+                                + " completes but is not open: it was never invoked or has already completed");
                     }
                     operations.add(operation(invoked, completed.outcome(), completed.nanos()));
                 }
@@ -60,14 +60,14 @@ public record History(List<Operation> operations) {
         return new History(operations);
     }
 
-    /** Of several recorders on one clock. Ids must differ. */
+    /** Merges two histories. They must share a clock and have distinct operation IDs. */
     public History plus(History other) {
         List<Operation> all = new ArrayList<>(operations);
         all.addAll(other.operations);
         return new History(all);
     }
 
-    /** Each key's operations in the order of their invocation; keys in the order of their first operation. */
+    /** Groups the operations by key, in invocation order. Keys are ordered by their first operation. */
     Map<String, List<Operation>> byKey() {
         Map<String, List<Operation>> byKey = new LinkedHashMap<>();
         for (Operation operation : operations) {

@@ -1,12 +1,12 @@
 package io.kvcluster.history;
 
-/** One promise about histories. Stateless; any thread may use it. */
+/** Checks one consistency property of a history. Implementations are stateless and thread-safe. */
 public interface HistoryCheck {
     String name();
 
     Verdict check(History history);
 
-    /** The same rule with parameters under which it judges the whole of the shipped known histories. */
+    /** Returns this check, configured to cover every operation of the bundled known histories. */
     default HistoryCheck forKnownHistories() {
         return this;
     }

@@ -1,6 +1,6 @@
 package io.kvcluster.history;
 
-/** One line of a history as it happens. Times are nanoseconds of the history's clock. */
+/** The invocation or completion of an operation. Times are in nanoseconds of the history's clock. */
 public sealed interface HistoryEvent {
     long id();
 

@@ -18,9 +18,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A history on disk: one JSON object a line, written by one write call as it happens, so that a killed process leaves
- * all lines but at most a torn last one. Any number of threads may append. Lines survive the death of the process, not
- * that of the machine: they are not forced.
+ * A history stored as JSON Lines. Each event is appended with one write call, so a killed process leaves at most a torn
+ * last line. Appending is thread-safe. The file is not synced: it survives a process crash, but not a machine crash.
  */
 public final class HistoryFile implements Consumer<HistoryEvent>, Closeable {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -31,13 +30,13 @@ public final class HistoryFile implements Consumer<HistoryEvent>, Closeable {
         this.channel = channel;
     }
 
-    /** @throws java.nio.file.FileAlreadyExistsException when the file exists: a history is never mixed with another */
+    /** @throws java.nio.file.FileAlreadyExistsException if the file exists, so that two histories are never mixed */
     public static HistoryFile create(Path path) throws IOException {
         return new HistoryFile(FileChannel.open(
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.APPEND));
     }
 
-    /** @throws UncheckedIOException when the line cannot be written: the run is then worth nothing and must stop */
+    /** @throws UncheckedIOException if the write fails; the history is then incomplete and the run must stop */
     @Override
     public void accept(HistoryEvent event) {
         try {
@@ -49,7 +48,7 @@ public final class HistoryFile implements Consumer<HistoryEvent>, Closeable {
                 throw new IOException("only " + written + " of " + length + " bytes of a history line were written");
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("history line of operation " + event.id() + " not written", e);
+            throw new UncheckedIOException("failed to write the history event of operation " + event.id(), e);
         }
     }
 
@@ -58,7 +57,7 @@ public final class HistoryFile implements Consumer<HistoryEvent>, Closeable {
         channel.close();
     }
 
-    /** Reads what a running, finished or killed process wrote; only the last line may be torn. */
+    /** Reads a history, even if its writer is still running or was killed. A torn last line is ignored. */
     public static History read(Path path) throws IOException {
         return parse(Files.readString(path), path.toString());
     }
@@ -78,7 +77,8 @@ public final class HistoryFile implements Consumer<HistoryEvent>, Closeable {
                 if (i == lines.size() - 1 && !lastIsWhole) {
                     break;
                 }
-                throw new IOException(source + " line " + (i + 1) + " is no history event: " + e.getMessage(), e);
+                throw new IOException(
+                        source + " line " + (i + 1) + " is not a valid history event: " + e.getMessage(), e);
             }
         }
         return History.ofEvents(events);
@@ -148,7 +148,9 @@ public final class HistoryFile implements Consumer<HistoryEvent>, Closeable {
             case "applied" -> Outcome.applied();
             case "not-applied" -> Outcome.notApplied(text(json, "reason"));
             case "unknown" -> Outcome.unknown(text(json, "reason"));
-            default -> throw new IllegalArgumentException("outcome " + text(json, "outcome") + " is not known");
+            default ->
+                throw new IllegalArgumentException(
+                        "outcome is " + text(json, "outcome") + ", not found, absent, applied, not-applied or unknown");
         };
     }
 

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Judges histories with checks that have first been proven: a judge cannot be made from a check that accepts a shipped
- * bad history it should reject, rejects a good one, or that no shipped bad history tests at all. Immutable.
+ * Applies a set of checks to histories. The constructor first validates each check: it must accept every known-good
+ * history and reject the known-bad histories that name it, of which there must be at least one. Immutable.
  */
 public final class HistoryJudge {
     private final List<HistoryCheck> checks;
 
-    /** @throws IllegalStateException when a check fails on the known histories; the message says which and how */
+    /** @throws IllegalStateException if a check gives a wrong verdict on a known history */
     public HistoryJudge(HistoryCheck... checks) {
         this.checks = List.of(checks);
         this.checks.forEach(HistoryJudge::prove);
@@ -24,9 +24,9 @@ public final class HistoryJudge {
     }
 
     /**
-     * For weaker levels after convergence.
+     * For the weaker consistency levels, after the replicas have converged.
      *
-     * @param convergedNanos reads invoked from then on must see every acknowledged write
+     * @param convergedNanos reads invoked from this time on must see every acknowledged write
      */
     public static HistoryJudge convergent(long convergedNanos) {
         return new HistoryJudge(new NoInventedValues(), new NoLostWrites(convergedNanos));
@@ -39,9 +39,9 @@ public final class HistoryJudge {
     }
 
     /**
-     * Verdicts by name of the check, in the order of the checks.
+     * The results of all checks on one history.
      *
-     * @param verdicts at least one
+     * @param verdicts at least one verdict, by check name, in the order of the checks
      */
     public record Judgement(Map<String, Verdict> verdicts) {
         public boolean passed() {

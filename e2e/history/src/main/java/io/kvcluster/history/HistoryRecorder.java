@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Notes operations as they happen: the invocation before anything is sent, the completion after the answer is known.
- * Any number of threads may use it when its sink allows that ({@link HistoryFile} and a concurrent queue do).
+ * Records the invocation of an operation before its request is sent, and its completion after the response arrives.
+ * Thread-safe if the sink is, as {@link HistoryFile} and concurrent queues are.
  */
 public final class HistoryRecorder {
     private final LongSupplier nanos;
@@ -18,7 +18,7 @@ public final class HistoryRecorder {
         this(nanos, sink, 1);
     }
 
-    /** @param firstId for several recorders whose histories are joined later: keep their ids apart */
+    /** @param firstId the first operation ID; recorders whose histories will be merged need disjoint ranges */
     public HistoryRecorder(LongSupplier nanos, Consumer<HistoryEvent> sink, long firstId) {
         this.nanos = nanos;
         this.sink = sink;
@@ -32,7 +32,7 @@ public final class HistoryRecorder {
         return new Invocation(id);
     }
 
-    /** An operation in flight. One that is never completed counts as unknown. */
+    /** An operation in flight. If it never completes, its outcome is unknown. */
     public final class Invocation {
         private final long id;
 
@@ -40,7 +40,7 @@ public final class HistoryRecorder {
             this.id = id;
         }
 
-        /** Call once, after the answer is known. */
+        /** Call once, when the outcome is known. */
         public void complete(Outcome outcome) {
             sink.accept(new HistoryEvent.Completed(id, nanos.getAsLong(), outcome));
         }

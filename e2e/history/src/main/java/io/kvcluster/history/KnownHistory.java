@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A history shipped with its right verdict. The resource begins with comment lines: {@code # about:} a sentence, and for
- * a bad one {@code # rejected by:} the names of the checks that must reject it.
+ * A bundled history with its expected verdict. The resource starts with comment lines: {@code # about:} gives a
+ * description, and in a bad history {@code # rejected by:} names the checks that must reject it.
  *
  * @param rejectedBy empty for a good history, which every check must accept
  */
 record KnownHistory(String name, String about, Set<String> rejectedBy, History history) {
     private static final String INDEX = "known-histories.txt";
 
-    /** All of them, in the order of the index. */
+    /** Returns all known histories in index order. */
     static List<KnownHistory> all() {
         return read(INDEX)
                 .lines()

@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Every key is an atomic register with get, put and delete, empty at first: there is one order of the operations that
- * keeps real time and explains every answer. Keys are independent (locality), so each is judged alone. A write of
- * unknown outcome may come at any place after its invocation or nowhere; one not applied comes nowhere; a read without
- * an answer says nothing.
+ * Checks that every key behaves as an initially empty atomic register with get, put and delete: some order of the
+ * operations respects real time and explains every result. Linearizability is a local property, so each key is checked
+ * separately.
+ *
+ * <p>A write with an unknown outcome may take effect at any time after its invocation, or never. Writes that were not
+ * applied and failed reads are ignored.
  */
 public final class Linearizability implements HistoryCheck {
     static final int DEFAULT_STATE_LIMIT = 1_000_000;
@@ -20,7 +22,10 @@ public final class Linearizability implements HistoryCheck {
         this(DEFAULT_STATE_LIMIT);
     }
 
-    /** @param stateLimit how many states of one key the search visits before it answers Undecided; about 200 bytes each */
+    /**
+     * @param stateLimit maximum number of search states per key, at about 200 bytes each; beyond it the verdict is
+     *     undecided
+     */
     public Linearizability(int stateLimit) {
         this.stateLimit = stateLimit;
     }
@@ -49,7 +54,7 @@ public final class Linearizability implements HistoryCheck {
         }
         if (violations.isEmpty() && !undecided.isEmpty()) {
             return new Verdict.Undecided(
-                    undecided, "the search for an order visited " + stateLimit + " states without an answer");
+                    undecided, "the search for an order visited " + stateLimit + " states without a result");
         }
         return Verdict.of(history, violations);
     }
@@ -60,7 +65,7 @@ public final class Linearizability implements HistoryCheck {
                 : Optional.of(register.unexplained().getFirst());
     }
 
-    /** Certainly impossible; false also when the search gave up. */
+    /** Returns true if the operations are proven non-linearizable. Returns false if the search reaches its limit. */
     static boolean impossible(String key, List<Operation> operations, int stateLimit) {
         Register register = Register.of(key, operations);
         return plainViolation(register).isPresent()

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One client's reads of a key do not go back: after it saw a value it sees none that had certainly been replaced by it,
- * nor nothing without a delete that may have come later.
+ * Checks that each client's reads of a key are monotonic. After reading a value, a client must not read an older one,
+ * and may find the key absent only if a delete could have followed that value.
  */
 public final class MonotonicReads implements HistoryCheck {
     @Override
@@ -52,7 +52,7 @@ public final class MonotonicReads implements HistoryCheck {
                         .ifPresent(seen -> violations.add(Violation.of(
                                 Anomaly.NON_MONOTONIC_READ,
                                 "client " + read.client()
-                                        + " found nothing after it had read a value, without a delete",
+                                        + " found no value after it had read one, and no delete explains it",
                                 read,
                                 seen.put(),
                                 seen.read())));

@@ -3,7 +3,10 @@ package io.kvcluster.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A read returns only what some client put before, and never what was refused. Holds at every level. */
+/**
+ * Checks that a read returns only a value whose put was already invoked and was not rejected. This holds at every
+ * consistency level.
+ */
 public final class NoInventedValues implements HistoryCheck {
     @Override
     public String name() {

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * From a moment on, no read is older than the writes that were acknowledged before it began: neither a put nor a delete
- * is lost. Give the moment when faults have stopped and the cluster has converged, or the beginning for levels whose
- * read and write quorums overlap. Weaker than linearizable: concurrent operations may be seen in any order.
+ * Checks that, from a given time on, every read reflects the puts and deletes acknowledged before it began. Pass the
+ * time at which the cluster converged after the last fault, or the start of the history if read and write quorums
+ * overlap. This is weaker than linearizability, because concurrent operations may be observed in any order.
  */
 public final class NoLostWrites implements HistoryCheck {
     private final long fromNanos;
 
-    /** @param fromNanos reads invoked earlier are not judged; Long.MIN_VALUE judges all */
+    /** @param fromNanos reads invoked before this time are ignored; {@code Long.MIN_VALUE} checks all reads */
     public NoLostWrites(long fromNanos) {
         this.fromNanos = fromNanos;
     }
@@ -58,7 +58,7 @@ public final class NoLostWrites implements HistoryCheck {
             newerThan(emptyBy, read, puts)
                     .ifPresent(put -> violations.add(Violation.of(
                             Anomaly.LOST_WRITE,
-                            "read found nothing although a put was acknowledged before, and no delete came after it",
+                            "read found no value although a put was acknowledged before it and no delete followed",
                             read,
                             put)));
         }
@@ -81,7 +81,7 @@ public final class NoLostWrites implements HistoryCheck {
                 newer);
     }
 
-    /** For each invocation time of a delete: the largest effect time of the deletes invoked until then. */
+    /** Maps each delete's invocation time to the latest time by which any delete invoked so far took effect. */
     private static NavigableMap<Long, Long> latestDelete(List<Operation> deletes) {
         NavigableMap<Long, Long> latest = new TreeMap<>();
         long effectBy = Long.MIN_VALUE;
@@ -92,7 +92,7 @@ public final class NoLostWrites implements HistoryCheck {
         return latest;
     }
 
-    /** For each completion time: the acknowledged write that was invoked last among those completed by then. */
+    /** Maps each completion time to the most recently invoked write that was acknowledged by then. */
     private record Latest(NavigableMap<Long, Operation> byCompletion) {
         static Latest of(List<Operation> writes) {
             NavigableMap<Long, Operation> latest = new TreeMap<>();

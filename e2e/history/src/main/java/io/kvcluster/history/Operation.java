@@ -4,9 +4,9 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * One operation from its invocation to its completion. Times are nanoseconds of one monotonic or virtual clock that all
- * clients of the history share (on one machine System.nanoTime of several processes is one clock). Operation a precedes
- * operation b when a.completedNanos &lt; b.invokedNanos; with equal times they are concurrent.
+ * One operation, from invocation to completion. Times are in nanoseconds of a monotonic or virtual clock shared by all
+ * clients; processes on one machine share {@code System.nanoTime}. Operation a precedes b if {@code a.completedNanos <
+ * b.invokedNanos}. Equal times count as concurrent.
  */
 public record Operation(
         long id, String client, String key, Action action, Outcome outcome, long invokedNanos, long completedNanos) {
@@ -37,7 +37,7 @@ public record Operation(
         return outcome instanceof Outcome.Applied;
     }
 
-    /** A read that has an answer. */
+    /** Returns true for a read that succeeded, whether or not it found a value. */
     boolean isAnsweredRead() {
         return outcome instanceof Outcome.Found || outcome instanceof Outcome.Absent;
     }
@@ -46,7 +46,10 @@ public record Operation(
         return outcome instanceof Outcome.NotApplied;
     }
 
-    /** When the operation has certainly taken effect, if it has: Long.MAX_VALUE for a write of unknown outcome. */
+    /**
+     * Returns the latest time at which the operation can have taken effect: {@code Long.MAX_VALUE} if its outcome is
+     * unknown.
+     */
     long effectBy() {
         return outcome instanceof Outcome.Unknown ? Long.MAX_VALUE : completedNanos;
     }
@@ -55,7 +58,7 @@ public record Operation(
         return effectBy() < other.invokedNanos;
     }
 
-    /** One line for people; times in milliseconds after {@code originNanos}. */
+    /** Formats the operation as one line, with times in milliseconds since {@code originNanos}. */
     String describe(long originNanos) {
         String what = switch (action) {
             case Action.Get _ -> "get";

@@ -2,7 +2,7 @@ package io.kvcluster.history;
 
 import java.util.Objects;
 
-/** How an operation ended, as its client knows it. */
+/** The result of an operation, as observed by its client. */
 public sealed interface Outcome {
     /** A read returned this value. */
     record Found(String value) implements Outcome {
@@ -17,14 +17,14 @@ public sealed interface Outcome {
     /** A write was acknowledged. */
     record Applied() implements Outcome {}
 
-    /** A write certainly never took effect; or a read has no answer. */
+    /** A write definitely did not take effect, or a read failed. */
     record NotApplied(String reason) implements Outcome {
         public NotApplied {
             Objects.requireNonNull(reason, "reason");
         }
     }
 
-    /** A write took effect at any time after its invocation, even later than its completion, or never. */
+    /** A write may take effect at any time after its invocation, even after its completion, or never. */
     record Unknown(String reason) implements Outcome {
         public Unknown {
             Objects.requireNonNull(reason, "reason");

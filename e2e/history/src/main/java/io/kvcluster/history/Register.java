@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One key's operations sorted by what they mean. Not applied writes and unanswered reads are gone, and so are puts of
- * unknown outcome that nobody read: an order that contains such a put is still legal without it.
+ * The operations of one key, grouped for checking. Failed reads and writes that were not applied are dropped. So are
+ * unread puts with an unknown outcome, because a valid order stays valid without them.
  *
  * @param clusters each put with the reads that returned its value
- * @param deletes applied and unknown
- * @param unexplained reads whose value cannot have come from a put; they are in no cluster
+ * @param deletes deletes that were applied or have an unknown outcome
+ * @param unexplained violations for reads that match no put; these reads are in no cluster
  */
 record Register(
         String key,
@@ -21,9 +21,11 @@ record Register(
         List<Violation> unexplained) {
 
     /**
-     * @param effectBy the put has taken effect by then: it was acknowledged, or read
-     * @param first the operation that ends first: the value has held by then
-     * @param last the operation that starts last: the value still holds then, or later
+     * A put and the reads that returned its value.
+     *
+     * @param effectBy the time by which the put took effect, because it was acknowledged or read
+     * @param first the operation that completes first; the value was written by then
+     * @param last the operation invoked last; the value was still current at that time or later
      */
     record Cluster(Operation put, List<Operation> reads, long effectBy, Operation first, Operation last) {
         static Cluster of(Operation put, List<Operation> reads) {
@@ -36,7 +38,7 @@ record Register(
             return new Cluster(put, reads, first.effectBy(), first, last);
         }
 
-        /** Begin of the time in which the value certainly held, when {@link #isForward}. */
+        /** Returns the start of the interval in which the register must have held the value, if {@link #isForward}. */
         long heldFrom() {
             return first.effectBy();
         }
@@ -45,7 +47,10 @@ record Register(
             return last.invokedNanos();
         }
 
-        /** Some operation of it precedes another; otherwise all of it may have happened at one instant. */
+        /**
+         * Returns true if one of the operations precedes another. Otherwise all of them may have taken effect at one
+         * instant.
+         */
         boolean isForward() {
             return heldFrom() < heldTo();
         }
@@ -75,11 +80,13 @@ record Register(
                 Operation put = puts.get(value);
                 if (put == null) {
                     unexplained.add(Violation.of(
-                            Anomaly.VALUE_FROM_NOWHERE, "read returned " + value + ", which nobody put", operation));
+                            Anomaly.VALUE_FROM_NOWHERE,
+                            "read returned " + value + ", which was never written",
+                            operation));
                 } else if (put.wasNotApplied()) {
                     unexplained.add(Violation.of(
                             Anomaly.NOT_APPLIED_SEEN,
-                            "read returned " + value + ", whose put had ended not applied",
+                            "read returned " + value + ", whose put was reported as not applied",
                             operation,
                             put));
                 } else if (operation.completedNanos() < put.invokedNanos()) {

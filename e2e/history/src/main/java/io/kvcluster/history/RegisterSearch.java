@@ -11,14 +11,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The search of Wing and Gong with Lowe's memory of visited states ("Testing for linearizability", 2017), cut down by
- * what unique values allow. A state is the set of operations that have taken effect and what the register holds:
- * nothing, a live value (reads of it are still to come: nothing else may happen before them) or a spent value (which one
- * does not matter any more). Reads of what is held, and unread puts over a spent value, never hurt and are taken at
- * once; only the next write is a choice. Deletes of unknown outcome are interchangeable, so the earliest invoked is
- * used first, and only where it changes something.
+ * Searches for a linearization with the algorithm of Wing and Gong and Lowe's cache of visited states ("Testing for
+ * linearizability", 2017), pruned by the uniqueness of values.
  *
- * <p>Single use, one thread. Memory is bounded by the limit on states.
+ * <p>A state is the set of operations that have taken effect, plus the register's content: empty, a live value or a
+ * spent value. A live value has pending reads, which must come before any other operation. A spent value has none, so
+ * its identity is irrelevant.
+ *
+ * <p>Reads of the current content, and unread puts over a spent value, cannot rule out a solution and are applied
+ * immediately. The search branches only on the next write. Deletes with an unknown outcome are interchangeable, so the
+ * earliest is used first, and only where it changes the content.
+ *
+ * <p>An instance is used once, by one thread. The state limit bounds its memory.
  */
 final class RegisterSearch {
     enum Result {
@@ -87,7 +91,7 @@ final class RegisterSearch {
                 return Result.LINEARIZABLE;
             }
             if (cursor.held >= 0 || !visited.add(cursor.state())) {
-                continue; // reads of the live value can never come, or been here before
+                continue; // the live value's remaining reads are unreachable, or the state was already visited
             }
             if (visited.size() > stateLimit) {
                 return Result.LIMIT;
@@ -97,14 +101,14 @@ final class RegisterSearch {
         return Result.IMPOSSIBLE;
     }
 
-    /** One path of the search; owns its set. */
+    /** One path of the search, with its own set of applied steps. */
     private final class Cursor {
         private final BitSet done;
         private int low;
         private final int unknownDeletesUsed;
         private int held;
         private int readsToCome;
-        /** Steps that may be next, by index, and the time by which one of them must have been. */
+        /** Indexes of the steps that may come next. One of them must take effect by the horizon. */
         private final List<Integer> candidates = new ArrayList<>();
 
         private long horizon;
@@ -164,7 +168,10 @@ final class RegisterSearch {
             return new State(low, done.get(low, steps.length), unknownDeletesUsed, held, readsToCome);
         }
 
-        /** The most promising last, so that it is popped first: the write that must be over soonest. */
+        /**
+         * Returns the successor paths. The write with the earliest deadline is the most promising; it comes last so
+         * that it is popped first.
+         */
         List<Cursor> branches() {
             List<Cursor> branches = new ArrayList<>();
             if (held == SPENT

@@ -3,7 +3,7 @@ package io.kvcluster.history;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What a check says of a history. Only {@link Holds} is a pass. */
+/** The result of a check on a history. Only {@link Holds} is a pass. */
 public sealed interface Verdict {
     record Holds(int operations, int keys) implements Verdict {}
 
@@ -23,7 +23,10 @@ public sealed interface Verdict {
         }
     }
 
-    /** The search for an order of some key met its limit. Neither pass nor failure: shorten the run or add keys. */
+    /**
+     * The search reached its state limit for some keys, so the history neither passed nor failed. Shorten the run or
+     * use more keys.
+     */
     record Undecided(List<String> keys, String why) implements Verdict {
         public Undecided {
             keys = List.copyOf(keys);

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Why a history is wrong.
+ * A consistency violation on one key.
  *
- * @param anomaly the field's name for it
- * @param message one sentence
- * @param operations the ones involved, in the order of their invocation
+ * @param anomaly the kind of violation
+ * @param message a one-sentence explanation
+ * @param operations the operations involved, in invocation order
  */
 public record Violation(Anomaly anomaly, String key, String message, List<Operation> operations) {
     public Violation {
@@ -23,7 +23,7 @@ public record Violation(Anomaly anomaly, String key, String message, List<Operat
         return new Violation(anomaly, operations[0].key(), message, List.of(operations));
     }
 
-    /** Several lines: the sentence, then the operations in time order. Times count from the first of them. */
+    /** Returns the message, then one line per operation. Times are relative to the first invocation. */
     @Override
     public String toString() {
         long origin =

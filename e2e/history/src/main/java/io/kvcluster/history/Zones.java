@@ -6,9 +6,12 @@ import java.util.Optional;
 
 /**
  * The zone test of Gibbons and Korach ("Testing shared memories", SIAM J. Comput. 1997) for registers with unique
- * values. A cluster whose operations cannot share one instant holds the register for its forward zone; two forward
- * zones must not overlap, and whatever is too short to leave a zone must not lie inside one. O(n log n). Complete
- * without deletes; with deletes a violation is still a violation, but its absence needs {@link RegisterSearch}.
+ * values, in O(n log n). If the operations of a cluster cannot all take effect at one instant, its value occupies the
+ * register for an interval, the forward zone. Forward zones must not overlap, and no other cluster, delete or read of
+ * an absent value may lie entirely inside one.
+ *
+ * <p>The test is complete without deletes. With deletes, reported violations are real, but only {@link RegisterSearch}
+ * can show that there are none.
  */
 final class Zones {
     private final Register register;
@@ -55,7 +58,7 @@ final class Zones {
         return register.deletes().isEmpty() ? foundNothingWithoutDelete() : Optional.empty();
     }
 
-    /** The cluster whose forward zone has [from, to] strictly inside it. */
+    /** Returns the cluster whose forward zone strictly contains [from, to]. */
     private Optional<Register.Cluster> holder(long from, long to) {
         int low = 0;
         int high = forward.length;
@@ -85,7 +88,8 @@ final class Zones {
         }
         return Optional.of(Violation.of(
                 Anomaly.LOST_WRITE,
-                "read found nothing although " + cluster.value() + " was there before it began, and nobody deletes",
+                "read found no value although " + cluster.value()
+                        + " was written before it began and the key is never deleted",
                 read,
                 cluster.put(),
                 cluster.first()));
@@ -94,14 +98,14 @@ final class Zones {
     private static Violation interrupted(Register.Cluster holder, Operation inside, Anomaly anomaly, String what) {
         return Violation.of(
                 anomaly,
-                "value " + holder.value() + " was there, then " + what + ", then was read again",
+                "value " + holder.value() + " was present, then " + what + ", then was read again",
                 inside,
                 holder.put(),
                 holder.first(),
                 holder.last());
     }
 
-    /** Each of the two values was seen, or acknowledged, before an operation on the other began. */
+    /** Describes two values that were each read or acknowledged before an operation on the other began. */
     private static Violation clash(Register.Cluster a, Register.Cluster b) {
         if (b.put().precedes(a.put())) {
             return clash(b, a);
@@ -127,7 +131,7 @@ final class Zones {
                         ? Anomaly.NON_MONOTONIC_READ
                         : Anomaly.SPLIT_VALUE,
                 "each of " + a.value() + " and " + b.value()
-                        + " was there before an operation that saw the other began",
+                        + " was present before an operation that saw the other began",
                 involved);
     }
 }

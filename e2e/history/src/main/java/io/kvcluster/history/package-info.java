@@ -1,8 +1,11 @@
 /**
- * Histories of operations and the checkers that judge them. A {@link io.kvcluster.history.HistoryRecorder} notes each
- * operation when it is invoked and when it completes, on disk or in memory; a
- * {@link io.kvcluster.history.HistoryJudge} first proves its checkers on the shipped known-bad histories and only then
- * gives a verdict. Values must be unique per key: that names the write which each read saw, and makes checking fast.
+ * Records operation histories and checks their consistency.
+ *
+ * <p>{@link io.kvcluster.history.HistoryRecorder} records the invocation and completion of each operation, on disk or
+ * in memory. {@link io.kvcluster.history.HistoryJudge} validates its checks against the bundled known-good and
+ * known-bad histories, then applies them. Histories and checks are immutable and thread-safe.
+ *
+ * <p>Written values must be unique per key. Each read then identifies its write, which makes checking fast.
  */
 @NullMarked
 package io.kvcluster.history;

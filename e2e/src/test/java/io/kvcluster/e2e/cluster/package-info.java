@@ -1,4 +1,4 @@
-/** A KvCluster as its user sees it: its spec, its status, its nodes over HTTP and gRPC. */
+/** Accesses a KvCluster as a user does: through its spec and status, and through its nodes' HTTP and gRPC APIs. */
 @NullMarked
 package io.kvcluster.e2e.cluster;
 

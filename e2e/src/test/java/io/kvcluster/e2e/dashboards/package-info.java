@@ -1,4 +1,4 @@
-/** The chart's dashboards and alerts: that they name metrics that exist, and that a real Prometheus answers their queries. */
+/** Checks that the chart's dashboards and alerts use existing metrics, and that a real Prometheus can evaluate their queries. */
 @NullMarked
 package io.kvcluster.e2e.dashboards;
 

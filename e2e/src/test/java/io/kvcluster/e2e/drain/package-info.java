@@ -1,4 +1,4 @@
-/** A node that stops in order, from the view of its clients, in one process: the shipped client against the shipped client port. */
+/** Tests graceful node shutdown from the client's side, with the real client and the real client port in one process. */
 @NullMarked
 package io.kvcluster.e2e.drain;
 

@@ -1,6 +1,6 @@
 /**
- * What worked with an earlier release works on: its stored data, its nodes beside today's, its {@code kv} and client library. The
- * release is kept in the test resources as {@code build/earlier-release} made it, and runs with the libraries of this build.
+ * Compatibility with earlier releases: their stored data, their nodes in a mixed cluster, their {@code kv} and their client library. Each release
+ * is a test resource created by {@code build/earlier-release}, and runs with the libraries of this build.
  */
 @NullMarked
 package io.kvcluster.e2e.earlier;

@@ -1,4 +1,4 @@
-/** Where scenarios run, and the faults that can be made there. A target declares its abilities; a scenario names those it needs as tags, so that a target that lacks one does not select it. */
+/** The targets on which scenarios run, and fault injection for each. A target declares its abilities, and a scenario is tagged with those it needs. */
 @NullMarked
 package io.kvcluster.e2e.testbed;
 

@@ -1,4 +1,4 @@
-/** Clients that work while things break, with every operation on record, and the questions asked of the record afterwards. */
+/** Generates client load during faults, records every operation, and computes statistics from the history. */
 @NullMarked
 package io.kvcluster.e2e.traffic;
 
