@@ -8,19 +8,19 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>operator</artifactId>
-  <description>The controller: observe, validate, plan, step, status.</description>
+  <description>The Kubernetes operator that reconciles KvCluster resources.</description>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>crds</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>ring</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
     <dependency>
       <groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId>
-      <!-- One HTTP client on the class path: the JDK's. -->
+      <!-- Keep the JDK client as the only HTTP client on the class path. -->
       <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId>
-      <!-- One HTTP client on the class path: the JDK's. -->
+      <!-- Keep the JDK client as the only HTTP client on the class path. -->
       <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>

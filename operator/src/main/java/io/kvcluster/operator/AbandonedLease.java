@@ -9,9 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the lease of a leader whose pod is gone. A leader that was killed with its pod cannot give the lease back, and the others
- * would wait until it ends. If its process lives on, on a machine that is cut off, it still writes nothing: it checks its lease
- * before each write ({@link HeldLease}). Holders that are no pods, as outside of a cluster, keep their lease.
+ * Releases the lease of a leader whose pod no longer runs, so that standby replicas need not wait for it to expire.
+ *
+ * <p>This is safe even if the old process survives on a partitioned Kubernetes node, because it checks the lease before
+ * writing ({@link HeldLease}). An operator that does not run in a pod never releases another holder's lease.
  */
 final class AbandonedLease {
     private static final Logger LOG = LoggerFactory.getLogger(AbandonedLease.class);
@@ -27,10 +28,7 @@ final class AbandonedLease {
         this.self = self;
     }
 
-    /**
-     * Called repeatedly by replicas that do not lead. Errors of the API server, and a lease that another replica freed first, wait
-     * for the next call.
-     */
+    /** Called periodically on standby replicas. After an API error or a conflict, the next call retries. */
     void freeIfSo() {
         try {
             stored.held()

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for an API server that does not answer. A process that ended instead would be started again by the kubelet after ever
- * longer pauses, up to 5 minutes after the API server is back.
+ * Waits for an unavailable API server. Exiting instead would trigger the kubelet's restart backoff, which can delay the
+ * operator for up to 5 minutes after the API server recovers.
  */
 final class ApiServerAway {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerAway.class);
@@ -18,7 +18,7 @@ final class ApiServerAway {
 
     private ApiServerAway() {}
 
-    /** Returns at the first answer of any kind. */
+    /** Blocks until the API server responds with success or with an error that is not transient. */
     static void outlast(KubernetesClient client) {
         boolean told = false;
         while (true) {
@@ -27,7 +27,7 @@ final class ApiServerAway {
                 return;
             } catch (RuntimeException e) {
                 if (!isReason(e)) {
-                    return; // the next request gives a better message
+                    return; // the next request reports the error with more context
                 }
                 if (!told) {
                     LOG.warn("event=api-server-awaited why=\"{}\"", e.getMessage());
@@ -38,12 +38,12 @@ final class ApiServerAway {
                 Thread.sleep(PAUSE);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while the API server was awaited", e);
+                throw new IllegalStateException("interrupted while waiting for the API server", e);
             }
         }
     }
 
-    /** Whether the cause is an API server that did not answer, or an error that passes by itself. */
+    /** Returns whether the cause is a transient API server failure: no response, 429 or 5xx. */
     static boolean isReason(Throwable thrown) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (cause instanceof KubernetesClientException refused) {

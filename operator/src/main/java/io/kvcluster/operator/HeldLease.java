@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this replica leads by the API server's present lease, checked before each write. A process that was stopped for a while
- * does not know yet that another leads; the election tells it, but maybe only after the next write.
+ * Checks against the API server that this replica still holds the lease. Called before writes, because a process that
+ * was paused may resume and write before the leader election detects that the lease is lost.
  */
 final class HeldLease implements BooleanSupplier {
     private static final Logger LOG = LoggerFactory.getLogger(HeldLease.class);
@@ -35,7 +35,7 @@ final class HeldLease implements BooleanSupplier {
                 && shared.filter(SharedLease::isHeldByARival).isEmpty();
     }
 
-    /** Gives the lease back at the end of this process. When the API server refuses, {@link AbandonedLease} frees it. */
+    /** Releases the lease on shutdown. If that fails, {@link AbandonedLease} releases it on another replica. */
     void giveBack() {
         try {
             stored.free(self);

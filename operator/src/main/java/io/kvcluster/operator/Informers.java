@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The state of the caches. A cache that the API server refuses, as in a namespace that is being deleted, tries again for ever and
- * does not hold up the others.
+ * Reports the health of the informer caches. An informer that the API server rejects, for example in a terminating
+ * namespace, retries indefinitely without blocking the others.
  */
 final class Informers {
     private final Operator framework;
@@ -19,18 +19,22 @@ final class Informers {
     }
 
     /**
-     * False when a cache ended for good: only a new process has it again. A cache that lost its watch connects again by itself.
+     * Returns false if an informer has stopped permanently, which requires a restart. Broken watches reconnect
+     * automatically.
      */
     boolean run() {
         return all().allMatch(InformerHealthIndicator::isRunning);
     }
 
-    /** Whether the caches of the namespace are current. */
+    /** Returns whether all informers of the namespace have synced and are watching. */
     boolean watch(String namespace) {
         return of(namespace).allMatch(informer -> informer.hasSynced() && informer.isWatching());
     }
 
-    /** Whether its caches were ever filled: before that, a missing object proves nothing. */
+    /**
+     * Returns whether all informers of the namespace have synced. Until then, an object missing from a cache may still
+     * exist.
+     */
     boolean know(String namespace) {
         return of(namespace).allMatch(InformerHealthIndicator::hasSynced);
     }
@@ -47,7 +51,7 @@ final class Informers {
                 .flatMap(source -> informers(source.informerHealthIndicators()));
     }
 
-    @SuppressWarnings("unchecked") // the framework hands out raw types
+    @SuppressWarnings("unchecked") // the framework returns raw types
     private static Stream<InformerHealthIndicator> informers(Map<?, ?> byNamespace) {
         return ((Collection<InformerHealthIndicator>) byNamespace.values()).stream();
     }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The leader that this replica last heard of. Written by the election's thread. */
+/** The leader election state of this replica. Updated by the election thread. */
 final class Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
@@ -13,7 +13,7 @@ final class Leadership {
     private volatile String leader = "";
     private volatile boolean stopping;
 
-    /** @param alone there is no election */
+    /** @param alone true if leader election is disabled, so this replica always leads */
     Leadership(boolean alone) {
         leading = alone;
     }
@@ -22,12 +22,12 @@ final class Leadership {
         return leading;
     }
 
-    /** The pod that holds the lease; empty when none is known, or when it is this one. */
+    /** Returns the pod that holds the lease, or empty if it is unknown or is this pod. */
     Optional<String> other() {
         return leading || leader.isEmpty() ? Optional.empty() : Optional.of(leader);
     }
 
-    /** From now on the lease is given back, not lost. */
+    /** Marks the start of shutdown, after which losing the lease is expected. */
     void stop() {
         stopping = true;
     }
@@ -38,13 +38,13 @@ final class Leadership {
     }
 
     /**
-     * A replica that lost the lease has an outdated state, so its process ends and begins anew. It does not exit in order: that
-     * would end the election, which waits for this call.
+     * Halts the process when the lease is lost, because its state is then stale. A graceful exit would deadlock:
+     * shutdown stops the election, which waits for this callback.
      */
     private void stoppedLeading() {
         leading = false;
         if (!stopping) {
-            LOG.error("event=lease-lost leader={} : this process ends, the next one begins anew", leader);
+            LOG.error("event=lease-lost leader={} : exiting so that the operator restarts", leader);
             Runtime.getRuntime().halt(1);
         }
     }

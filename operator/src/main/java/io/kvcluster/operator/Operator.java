@@ -29,12 +29,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** The operator as a whole, and its only wiring. */
+/** Creates, wires and owns all components of the operator. */
 public final class Operator implements AutoCloseable {
     private static final Duration LEASE = Duration.ofSeconds(15);
     private static final Duration RENEW_DEADLINE = Duration.ofSeconds(10);
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(2);
-    /** How long the start waits for caches; slower ones hold up their own namespace only. */
+    /** Maximum wait for cache sync at startup. A slower cache delays only its own namespace. */
     private static final Duration CACHES_FILLED = Duration.ofSeconds(20);
 
     private final io.javaoperatorsdk.operator.Operator framework;
@@ -60,10 +60,10 @@ public final class Operator implements AutoCloseable {
     }
 
     /**
-     * Starts, and returns once the caches are filled; with leader election, once it takes part in it. The CRD must exist. The
-     * client stays the caller's.
+     * Starts the operator. Returns when the caches have synced or, with leader election, when this replica has joined
+     * the election. The CRD must exist unless the operator may install it. The caller keeps ownership of the client.
      *
-     * @throws UncheckedIOException the console's port is taken
+     * @throws UncheckedIOException if the console cannot bind its port
      */
     public static Operator start(OperatorConfig config, KubernetesClient client) {
         InstantSource clock = InstantSource.system();
@@ -130,7 +130,7 @@ public final class Operator implements AutoCloseable {
         }
     }
 
-    /** The shared lease, for an operator with a lease of its own. */
+    /** Returns the shared lease if this operator uses a separate lease and watches specific namespaces. */
     private static Optional<SharedLease> shared(
             OperatorConfig config, OperatorConfig.Lease own, KubernetesClient client, InstantSource clock) {
         if (own.name().equals(SharedLease.NAME) || config.namespaces().isEmpty()) {
@@ -140,12 +140,15 @@ public final class Operator implements AutoCloseable {
         return Optional.of(new SharedLease(client, new StoredLease(client, all), config.namespaces(), clock));
     }
 
-    /** Where the console listens. */
+    /** Returns the port that the console is bound to. */
     public int httpPort() {
         return console.port();
     }
 
-    /** Stops taking passes, waits for the running one, closes the streams. Storage pods do not notice. */
+    /**
+     * Stops reconciling, waits for running reconciliations and closes the status streams. Storage pods are not
+     * affected.
+     */
     @Override
     public void close() {
         standby.shutdownNow();
@@ -156,7 +159,7 @@ public final class Operator implements AutoCloseable {
         nodes.close();
     }
 
-    /** The work of a replica that does not lead. */
+    /** Schedules the abandoned-lease check, which runs while this replica is a standby. */
     private static ScheduledExecutorService standby(
             Optional<OperatorConfig.Lease> lease, KubernetesClient client, Leadership leadership) {
         ScheduledExecutorService standby = Executors.newSingleThreadScheduledExecutor(
@@ -192,7 +195,7 @@ public final class Operator implements AutoCloseable {
                 .withKubernetesClient(client)
                 .withCloseClientOnStop(false)
                 .withUseSSAToPatchPrimaryResource(true)
-                // A namespace that is refused must not keep the operator from the others.
+                // An inaccessible namespace must not block the other namespaces.
                 .withStopOnInformerErrorDuringStartup(false)
                 .withCacheSyncTimeout(CACHES_FILLED)
                 .withReconciliationTerminationTimeout(Duration.ofSeconds(10));
@@ -200,7 +203,7 @@ public final class Operator implements AutoCloseable {
     }
 
     private static void configure(ControllerConfigurationOverrider<KvCluster> controller, OperatorConfig config) {
-        // A failed pass is tried again for ever, at most 10 s later: nothing else starts it again.
+        // Retry indefinitely, with a backoff of at most 10 s: nothing else reschedules a failed reconciliation.
         controller.withRetry(new GenericRetry()
                 .setInitialInterval(500)
                 .setIntervalMultiplier(2)
@@ -222,6 +225,6 @@ public final class Operator implements AutoCloseable {
                 RETRY_PERIOD,
                 lease.identity(),
                 leadership.callbacks(),
-                false); // the framework would exit from within the end of this process too, and keep it from ending
+                false); // otherwise the framework calls exit during shutdown too, which deadlocks
     }
 }

@@ -13,17 +13,17 @@ import java.util.stream.Stream;
 /**
  * The operator's settings.
  *
- * @param namespaces to watch; empty for all
- * @param nodeImage of the storage pods of a KvCluster that names none
- * @param leaderElection present when several replicas run and one of them leads
- * @param httpAddress that the console binds to
- * @param pullSecrets names of Secrets with which storage pods pull images, in the namespaces of their clusters
- * @param httpPort of the console, 0 for any free one
- * @param console whether clusters are shown over HTTP; health and metrics always are
- * @param consoleAnywhere shows clusters to every client that reaches the port, not only to those on loopback
- * @param operatorNamespace where this operator runs; empty outside of a cluster
- * @param privilegedPods whether a podTemplate may ask for more than storage needs
- * @param nodeImagePullPolicy of clusters that name neither image nor policy
+ * @param namespaces namespaces to watch; empty for all
+ * @param nodeImage default image for storage pods
+ * @param pullSecrets image pull Secrets for storage pods, resolved in each cluster's namespace
+ * @param leaderElection the lease to use; empty disables leader election
+ * @param httpAddress bind address of the console
+ * @param httpPort port of the console; 0 picks a free port
+ * @param console whether to serve cluster data over HTTP; health and metrics are always served
+ * @param consoleAnywhere whether to serve cluster data on all interfaces instead of loopback only
+ * @param operatorNamespace namespace of the operator pod; empty outside Kubernetes
+ * @param privilegedPods whether spec.podTemplate may request privileged settings
+ * @param nodeImagePullPolicy pull policy for clusters that set neither image nor policy
  */
 public record OperatorConfig(
         Set<String> namespaces,
@@ -40,13 +40,13 @@ public record OperatorConfig(
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
 
     /**
-     * The lease that the leader holds.
+     * Identifies the leader election lease.
      *
-     * @param namespace empty for the operator pod's own
-     * @param identity empty for a random one
+     * @param namespace empty for the operator pod's namespace
+     * @param identity holder identity; empty for a random one
      */
     public record Lease(String name, String namespace, String identity) {
-        /** With a random identity where none is given. */
+        /** Returns this lease, with a random identity if none is set. */
         Lease named() {
             return identity.isEmpty()
                     ? new Lease(name, namespace, UUID.randomUUID().toString())
@@ -59,12 +59,15 @@ public record OperatorConfig(
         pullSecrets = List.copyOf(pullSecrets);
         namespaces.forEach(namespace -> require(
                 LABEL.matcher(namespace).matches(),
-                "KV_WATCH_NAMESPACES names " + namespace + " but a namespace must be a DNS label"));
+                "KV_WATCH_NAMESPACES contains " + namespace + " but a namespace must be a DNS label"));
         require(!nodeImage.isBlank(), "KV_NODE_IMAGE is empty but must name the image of storage pods");
         require(httpPort >= 0 && httpPort <= 65535, "KV_HTTP_PORT is " + httpPort + " but must be from 0 to 65535");
     }
 
-    /** For one operator in the caller's process: all namespaces, no election, a console on any free port of loopback. */
+    /**
+     * Returns settings for an embedded operator: all namespaces, no leader election, and the console on a free loopback
+     * port.
+     */
     public static OperatorConfig inProcess(String nodeImage) {
         return new OperatorConfig(
                 Set.of(),
@@ -81,13 +84,16 @@ public record OperatorConfig(
     }
 
     /**
-     * Reads environment variables; all have a default: KV_WATCH_NAMESPACES (comma-separated, "" for all), KV_NODE_IMAGE,
-     * KV_NODE_IMAGE_PULL_POLICY (IfNotPresent), KV_NODE_IMAGE_PULL_SECRETS (comma-separated), KV_LEADER_ELECTION (true),
-     * KV_LEASE_NAME, KV_OPERATOR_NAMESPACE, KV_OPERATOR_POD, KV_HTTP_ADDRESS, KV_HTTP_PORT (8080), KV_CONSOLE (true),
-     * KV_CONSOLE_ANYWHERE (true), KV_PRIVILEGED_PODS (true). The chart sets the last two to false; installations with manifests of
-     * an earlier version keep their behaviour.
+     * Reads the settings from environment variables. All are optional; defaults are in parentheses: KV_WATCH_NAMESPACES
+     * (comma-separated; empty for all), KV_NODE_IMAGE, KV_NODE_IMAGE_PULL_POLICY (IfNotPresent),
+     * KV_NODE_IMAGE_PULL_SECRETS (comma-separated), KV_LEADER_ELECTION (true), KV_LEASE_NAME, KV_OPERATOR_NAMESPACE,
+     * KV_OPERATOR_POD, KV_HTTP_ADDRESS, KV_HTTP_PORT (8080), KV_CONSOLE (true), KV_CONSOLE_ANYWHERE (true),
+     * KV_PRIVILEGED_PODS (true).
      *
-     * @throws IllegalArgumentException naming variable, value and rule
+     * <p>The chart sets the last two to false. They default to true so that installations with older manifests keep
+     * their behaviour.
+     *
+     * @throws IllegalArgumentException if a value is invalid; the message names the variable, the value and the rule
      */
     public static OperatorConfig fromEnvironment(Map<String, String> environment) {
         Optional<Lease> lease = flag(environment, "KV_LEADER_ELECTION")
@@ -115,7 +121,7 @@ public record OperatorConfig(
                 pullPolicy(environment.getOrDefault("KV_NODE_IMAGE_PULL_POLICY", "IfNotPresent")));
     }
 
-    /** As KV_WATCH_NAMESPACES names them; empty for all. */
+    /** Parses a KV_WATCH_NAMESPACES value. An empty result means all namespaces. */
     static Set<String> namespaces(String text) {
         Set<String> namespaces = new TreeSet<>();
         for (String namespace : text.split(",")) {

@@ -5,12 +5,15 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts the operator in a pod, or anywhere with a kubeconfig. Exit codes: 0 stopped, 1 could not start, 2 wrong configuration. */
+/**
+ * Runs the operator in a pod, or elsewhere with a kubeconfig. Exit codes: 0 stopped, 1 startup failed, 2 invalid
+ * configuration.
+ */
 public final class OperatorMain {
     private OperatorMain() {}
 
     public static void main(String[] args) throws InterruptedException {
-        // Only for this program: others may have its jar on their class path.
+        // Not at the default location, because other programs have this jar on their class path.
         System.setProperty("logback.configurationFile", "io/kvcluster/operator/logback.xml");
         Logger log = LoggerFactory.getLogger(OperatorMain.class);
         OperatorConfig config;
@@ -28,15 +31,16 @@ public final class OperatorMain {
                     .addKeyValue("namespaces", config.namespaces().isEmpty() ? "all" : config.namespaces())
                     .addKeyValue("nodeImage", config.nodeImage())
                     .addKeyValue("httpPort", operator.httpPort())
-                    .log("the operator runs");
-        } catch (RuntimeException | Error e) { // otherwise threads that have started keep the process alive
-            log.error("the operator could not start", e);
+                    .log("operator started");
+            // exit explicitly: threads that already started would keep the process alive
+        } catch (RuntimeException | Error e) {
+            log.error("failed to start the operator", e);
             System.exit(1);
         }
         new CountDownLatch(1).await();
     }
 
-    /** Once more when it was the API server's fault. */
+    /** Starts the operator, retrying after transient API server failures. */
     private static Operator start(OperatorConfig config, Logger log) {
         while (true) {
             try {
@@ -46,7 +50,7 @@ public final class OperatorMain {
                     throw e;
                 }
                 log.warn(
-                        "event=start-interrupted why=\"{}\" : the API server went away, so from the beginning",
+                        "event=start-interrupted why=\"{}\" : the API server became unavailable, retrying startup",
                         e.getMessage());
             }
         }

@@ -14,9 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lease of operators that watch all namespaces. An operator of some namespaces has a lease of its own, so that several fit into
- * one namespace. It stands back while the holder of the shared lease watches the same namespaces: an operator of all of them, or
- * its own earlier version, which used the shared lease.
+ * The lease used by operators that watch all namespaces.
+ *
+ * <p>An operator that watches specific namespaces has its own lease, so that several can be installed in one namespace.
+ * It suspends writes while the holder of the shared lease watches any of the same namespaces. That holder is either a
+ * cluster-wide operator or an earlier release of this one, which used the shared lease.
  */
 final class SharedLease {
     static final String NAME = "kvcluster-operator";
@@ -28,7 +30,7 @@ final class SharedLease {
     private final Set<String> namespaces;
     private final InstantSource clock;
 
-    /** @param namespaces that this operator watches */
+    /** @param namespaces the namespaces that this operator watches */
     SharedLease(KubernetesClient client, StoredLease stored, Set<String> namespaces, InstantSource clock) {
         this.client = client;
         this.stored = stored;

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Optional;
 
-/** The operators' lease in the API server. Errors of the API server are thrown. */
+/** Reads and releases a Lease object. API errors propagate to the caller. */
 final class StoredLease {
     private final KubernetesClient client;
     private final String namespace;
@@ -21,15 +21,15 @@ final class StoredLease {
         return namespace;
     }
 
-    /** Empty without a lease, or without a holder. */
+    /** Returns the lease, or empty if it does not exist or has no holder. */
     Optional<LeaseSpec> held() {
         return read().map(Lease::getSpec).filter(StoredLease::isHeld);
     }
 
     /**
-     * Takes the lease from this holder, so that the next leader need not wait until it ends.
+     * Clears the holder, so that the next leader need not wait for the lease to expire.
      *
-     * @return false when another holds it
+     * @return false if {@code holder} does not hold the lease
      */
     boolean free(String holder) {
         Optional<Lease> now = read().filter(lease ->
@@ -37,7 +37,7 @@ final class StoredLease {
         now.ifPresent(lease -> {
             lease.getSpec().setHolderIdentity("");
             client.resource(lease)
-                    .update(); // with the version that was read: a lease that changes hands meanwhile stays
+                    .update(); // conditional on the resourceVersion, so a concurrent new holder keeps the lease
         });
         return now.isPresent();
     }

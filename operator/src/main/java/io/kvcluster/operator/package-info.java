@@ -1,7 +1,9 @@
 /**
- * The controller that turns a {@code KvCluster} into storage pods, a ring and volumes. {@link io.kvcluster.operator.Operator} wires
- * the rooms, {@link io.kvcluster.operator.OperatorMain} starts it in a pod, {@link io.kvcluster.operator.OperatorConfig} has its
- * settings.
+ * The Kubernetes operator. It reconciles each {@code KvCluster} into storage pods, volumes and a ring.
+ *
+ * <p>{@link io.kvcluster.operator.OperatorMain} is the entry point, {@link io.kvcluster.operator.OperatorConfig} holds
+ * the settings, and {@link io.kvcluster.operator.Operator} wires the packages together. The other classes implement
+ * leader election: several operator replicas may run, but only the lease holder writes.
  */
 @NullMarked
 package io.kvcluster.operator;

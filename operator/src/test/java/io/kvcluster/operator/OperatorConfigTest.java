@@ -67,7 +67,7 @@ class OperatorConfigTest {
         "KV_LEADER_ELECTION,yes,KV_LEADER_ELECTION is yes but must be true or false",
         "KV_CONSOLE,on,KV_CONSOLE is on but must be true or false",
         "KV_NODE_IMAGE_PULL_POLICY,never,KV_NODE_IMAGE_PULL_POLICY is never but must be Always",
-        "KV_WATCH_NAMESPACES,A_b,KV_WATCH_NAMESPACES names A_b but a namespace must be a DNS label",
+        "KV_WATCH_NAMESPACES,A_b,KV_WATCH_NAMESPACES contains A_b but a namespace must be a DNS label",
         "KV_NODE_IMAGE,' ',KV_NODE_IMAGE is empty but must name the image of storage pods"
     })
     void aWrongValueIsRefusedWithVariableValueAndRule(String variable, String value, String message) {

@@ -6,7 +6,7 @@ import io.kvcluster.operator.observation.Wait;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Warns of pods that coordinate no operations because of their clock. The operator cannot set it. */
+/** Reports pods that reject requests because of clock skew. The operator cannot correct a clock. */
 final class ClockSkew {
     private ClockSkew() {}
 
@@ -21,8 +21,7 @@ final class ClockSkew {
                                                         Check.CLOCK_SKEW,
                                                         "Pod/" + name,
                                                         "the clock of " + name
-                                                                + " differs by more than 2 s from those of most members; clients are"
-                                                                + " refused there with CLOCK_SKEW, its replicas serve",
-                                                        "the clock of its machine is set right (time synchronization); it then goes on by itself"))));
+                                                                + " differs by more than 2s from the majority of members; it rejects client requests with CLOCK_SKEW, but its replicas still serve",
+                                                        "fix time synchronization on its Kubernetes node; the pod then recovers automatically"))));
     }
 }

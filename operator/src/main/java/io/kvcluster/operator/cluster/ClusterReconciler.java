@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One pass: observe, plan, run, report. See the package for the rules that it keeps. */
+/** Reconciles a KvCluster: observe, plan, run, report. The package documentation describes the phases. */
 public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<KvCluster> {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterReconciler.class);
     private static final Duration BUSY = Duration.ofSeconds(1);
@@ -59,9 +59,10 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
     private final BooleanSupplier leads;
 
     /**
-     * @param podDefaults settings of storage pods that do not come from their spec
-     * @param leads asked before each write: whether no other replica of the operator is at work
-     * @param knows whether the caches of a namespace were filled; before that, a missing object proves nothing
+     * @param podDefaults storage pod settings that do not come from the spec
+     * @param leads whether this replica still holds the lease; checked before writes
+     * @param knows whether the caches of a namespace have synced; until then, an object missing from them may still
+     *     exist
      */
     public ClusterReconciler(
             KubernetesClient client,
@@ -147,18 +148,24 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
                 : DeleteControl.noFinalizerRemoval().rescheduleAfter(BUSY.toMillis());
     }
 
-    /** The framework tries again, soon and for ever. The status stays: a pass that failed saw nothing that it could report. */
+    /**
+     * Logs a failed reconciliation, which the framework retries indefinitely. The status stays unchanged because there
+     * is no reliable observation to report.
+     */
     @Override
     public ErrorStatusUpdateControl<KvCluster> updateErrorStatus(
             KvCluster cluster, Context<KvCluster> context, Exception e) {
         metrics.reconciled("failed", Duration.ZERO);
-        LOG.atWarn().addKeyValue("cluster", ClusterKey.of(cluster)).setCause(e).log("a pass failed");
+        LOG.atWarn()
+                .addKeyValue("cluster", ClusterKey.of(cluster))
+                .setCause(e)
+                .log("reconciliation failed and will be retried");
         return ErrorStatusUpdateControl.noStatusUpdate();
     }
 
-    /** Another replica leads, or may: the election will end this process. */
+    /** Skips the reconciliation because another replica may hold the lease. The election halts this process if so. */
     private UpdateControl<KvCluster> nothing() {
-        LOG.warn("this replica does not hold the lease any more: it writes nothing");
+        LOG.warn("skipping reconciliation: this replica no longer holds the lease");
         metrics.reconciled("not-leading", Duration.ZERO);
         return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(BUSY);
     }
@@ -177,18 +184,18 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
         return new StepRunner.Recheck(world, mayAct ? planner.plan(world) : Plan.NOTHING);
     }
 
-    /** An event and a line of log for each new wait. */
+    /** Reports new waits and operation changes as events and log lines, and updates the metrics. */
     private void tell(Observation world, KvClusterStatus status, List<Wait> waits) {
         KvCluster cluster = world.cluster();
         KvClusterStatus before = cluster.getStatus();
         for (Wait wait : waits) {
             boolean known = before != null && before.blockedBy().stream().anyMatch(wait::isToldBy);
-            // Kubernetes counts a budget again a moment after a pod is back: a first refusal means nothing.
+            // A PodDisruptionBudget's status lags briefly after a pod returns, so a refused eviction is routine.
             if (!known && wait.check() != Check.EVICTION_REFUSED) {
                 decisions.waits(cluster, wait);
             }
         }
-        // An older CRD does not keep the operation, so each pass would take it for a new one.
+        // An older CRD drops status.operation, so every reconciliation would announce it as new.
         if (statuses.older().isEmpty()) {
             OperationStatus.announcements(
                             before == null ? null : before.operation(), status.operation(), clock.instant())

@@ -17,7 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Reports decisions: an event for kubectl describe, a line of log, a count. A report that fails does not fail the pass. */
+/**
+ * Records decisions as log lines, metrics and Kubernetes events. A failure to write an event does not fail the
+ * reconciliation.
+ */
 final class Decisions {
     private static final Logger LOG = LoggerFactory.getLogger("io.kvcluster.operator.decisions");
     private static final int MAX_MESSAGE = 1000;
@@ -41,24 +44,26 @@ final class Decisions {
         }
     }
 
-    /** The ring begins to change towards another goal, or has reached its goal. */
+    /** Records that an operation started or finished. */
     void operation(KvCluster cluster, String reason, String message) {
         log(Level.INFO, cluster, reason, message);
         event(cluster, "Normal", reason, message);
     }
 
-    /** Admission changes a wanted object, and the operator accepts that. Reported once for each version of the object. */
+    /**
+     * Records that admission control modified an object that the operator wrote. Called once per version of the object.
+     */
     void admitted(KvCluster cluster, HasMetadata object, String path) {
         String message = object.getKind() + "/" + object.getMetadata().getName()
-                + " is not as the operator wrote it: admission changes " + path.substring(1)
-                + ". That is accepted; a webhook or policy of the Kubernetes cluster does it";
+                + " was modified by admission control at " + path.substring(1)
+                + ". The operator accepts the change; if it is unexpected, check the mutating webhooks and policies of the Kubernetes cluster";
         log(Level.WARN, cluster, "ChangedByAdmission", message);
         event(cluster, "Warning", "ChangedByAdmission", message);
     }
 
     void labelled(KvCluster cluster, HasMetadata object) {
-        String message = "gives " + object.getKind() + "/"
-                + object.getMetadata().getName() + " back the labels by which it is found";
+        String message = "restored the missing labels of " + object.getKind() + "/"
+                + object.getMetadata().getName() + ", which the operator needs to find it";
         log(Level.INFO, cluster, "Labelled", message);
         event(cluster, "Normal", "Labelled", message);
     }
@@ -74,17 +79,17 @@ final class Decisions {
         log(Level.INFO, cluster, step.name() + "Overtaken", step.describe() + ": " + e.getMessage());
     }
 
-    /** The plan by the API server's own objects does not have the step any more. */
+    /** Records a step that was skipped because the plan from uncached reads no longer contains it. */
     void reconsidered(KvCluster cluster, Step step) {
         metrics.step(step.name(), "reconsidered");
         log(
                 Level.INFO,
                 cluster,
                 step.name() + "Reconsidered",
-                "not done after another look at the API server: " + step.describe());
+                "skipped after rereading from the API server: " + step.describe());
     }
 
-    /** A new wait. */
+    /** Records a new wait. */
     void waits(KvCluster cluster, Wait wait) {
         log(Level.INFO, cluster, wait.name(), wait.object() + ": " + wait.why());
         event(cluster, "Warning", wait.name(), wait.why() + ". Remedy: " + wait.remedy());
@@ -130,7 +135,7 @@ final class Decisions {
             client.resource(event).create();
         } catch (KubernetesClientException e) {
             metrics.apiError(e.getCode());
-            LOG.debug("an event could not be written", e);
+            LOG.debug("failed to write an event", e);
         }
     }
 }

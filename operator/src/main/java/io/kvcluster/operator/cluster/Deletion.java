@@ -30,15 +30,17 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Deletes a cluster: first its StatefulSets, so that no new pods are made, then its claims by {@code storage.reclaim}. Kubernetes
- * collects all other objects by their owner. Deletion never asks a storage node, and waits for pods only as long as they may take
- * to stop: a dead machine does not hold it up.
+ * Deletes a cluster. StatefulSets are deleted first so that no new pods start; then {@code storage.reclaim} is applied
+ * to the PVCs. Kubernetes garbage-collects the other objects.
+ *
+ * <p>Deletion never contacts a storage node and waits only a bounded time for pods, so a dead Kubernetes node cannot
+ * block it.
  */
 final class Deletion {
-    /** Longer than a pod's grace period; a pod still there after it is on a machine that does not answer. */
+    /** Maximum wait for a terminating pod. A pod that remains longer is on an unresponsive Kubernetes node. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** The finalizer of --cascade=orphan: the objects of the cluster stay, its pods and volumes too. */
+    /** The finalizer set by --cascade=orphan, which keeps all objects, including pods and volumes. */
     private static final String ORPHAN = "orphan";
 
     private static final int FORBIDDEN = 403;
@@ -53,7 +55,7 @@ final class Deletion {
         this.clock = clock;
     }
 
-    /** Whether all objects that have to go are gone; call again until they are. Idempotent. */
+    /** Advances the deletion and returns whether it is complete. Idempotent; call it until it returns true. */
     boolean proceed(KvCluster cluster) {
         if (cluster.getMetadata().getFinalizers().contains(ORPHAN)) {
             return true;
@@ -61,7 +63,7 @@ final class Deletion {
         try {
             return clear(cluster);
         } catch (KubernetesClientException e) {
-            // A namespace that ends takes the operator's rights with it, and all objects that are to be deleted.
+            // Deleting a namespace removes the operator's permissions in it, but also all the cluster's objects.
             if (e.getCode() == FORBIDDEN && isEnding(cluster.getMetadata().getNamespace())) {
                 return true;
             }
@@ -104,7 +106,10 @@ final class Deletion {
         return pods.stream().allMatch(this::isPastWaitingFor);
     }
 
-    /** The object belongs to a StatefulSet of another owner, which keeps its pods and their data. */
+    /**
+     * Returns whether the pod or PVC belongs to one of these StatefulSets, which have another owner and must be left
+     * intact.
+     */
     private static boolean isOfAny(List<StatefulSet> sets, UnaryOperator<String> prefix, HasMetadata object) {
         return sets.stream()
                 .anyMatch(set -> Names.isPodOf(
@@ -113,8 +118,8 @@ final class Deletion {
     }
 
     /**
-     * The cluster was deleted while the pod's StatefulSet was being made anew: the pod has no owner, so Kubernetes does not collect
-     * it.
+     * Returns whether the pod has no owner and so will not be garbage-collected. This happens if the cluster is deleted
+     * while its StatefulSet is being recreated.
      */
     private static boolean isLeftBehind(Pod pod) {
         return pod.getMetadata().getDeletionTimestamp() == null
@@ -139,7 +144,7 @@ final class Deletion {
         }
     }
 
-    /** The data is kept when no spec can be read. */
+    /** Falls back to Retain if no spec is readable. */
     private static ReclaimPolicy policy(KvCluster cluster) {
         return Optional.ofNullable(cluster.getSpec())
                 .or(() -> SpecRules.effectiveSpec(cluster).spec())

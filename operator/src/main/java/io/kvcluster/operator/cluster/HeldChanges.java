@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Warns of changes of the spec that are not made. */
+/** Warns about spec changes that cannot be applied to the existing ring. */
 final class HeldChanges {
     private HeldChanges() {}
 
@@ -21,9 +21,9 @@ final class HeldChanges {
             waits.add(new Wait(
                     Check.CHANGE_HELD,
                     "spec.partitions",
-                    "spec.partitions is " + world.spec().partitions() + ", but the ring in force has "
-                            + ring.partitions() + "; their number is fixed when the cluster is made",
-                    again("spec.partitions: " + ring.partitions()) + "; or make another cluster and copy the data"));
+                    "spec.partitions is " + world.spec().partitions() + ", but the current ring has "
+                            + ring.partitions() + "; the partition count is fixed when the cluster is created",
+                    again("spec.partitions: " + ring.partitions()) + "; or create a new cluster and copy the data"));
         }
         Set<String> zones = new TreeSet<>();
         ring.members().forEach(member -> zones.add(member.getZone()));
@@ -35,21 +35,24 @@ final class HeldChanges {
         world.shape().podsByZone().forEach((zone, pods) -> zone(world, zone, pods, waits));
     }
 
-    /** A KvCluster that was made anew over the volumes of one with zones, or without. It serves; the field can never be changed. */
+    /**
+     * Handles a KvCluster that was recreated over existing volumes with spec.topology added or removed. The cluster
+     * serves, but the field is immutable.
+     */
     private static void topology(boolean zoned, String zones, List<Wait> waits) {
         waits.add(new Wait(
                 Check.CHANGE_HELD,
                 "spec.topology",
                 (zoned
-                                ? "spec.topology is absent, but the members of the ring are in zones " + zones
-                                : "spec.topology names zones, but the members of the ring have none")
-                        + "; the cluster serves, and no members are added or taken away",
+                                ? "spec.topology is not set, but the ring's members are in zones " + zones
+                                : "spec.topology lists zones, but the ring's members have none")
+                        + "; the cluster serves requests but cannot be scaled",
                 again(zoned ? "spec.topology: {zones: [" + zones + "]}" : "no spec.topology")));
     }
 
-    /** The remedy for fields that cannot be changed. */
+    /** Returns the remedy for an immutable field. */
     private static String again(String field) {
-        return "delete this KvCluster, with spec.storage.reclaim Retain so that its volumes are kept, and apply it again with "
+        return "set spec.storage.reclaim to Retain to keep the volumes, delete this KvCluster, and create it again with "
                 + field;
     }
 
@@ -61,16 +64,16 @@ final class HeldChanges {
             waits.add(new Wait(
                     Check.CHANGE_HELD,
                     "spec.topology.zones",
-                    "spec.topology.zones does not name \"" + zone + "\", in which the ring has " + pods
-                            + " members; members are added and taken away only when each zone of the ring is named",
-                    "name it again"));
+                    "spec.topology.zones does not list \"" + zone + "\", in which the ring has " + pods
+                            + " members; scaling requires every zone of the ring to be listed",
+                    "add the zone back to spec.topology.zones"));
         } else if (pods == 0) {
             waits.add(new Wait(
                     Check.CHANGE_HELD,
                     "spec.topology.zones",
-                    "spec.topology.zones names " + zone + ", but all "
-                            + world.spec().replicas() + " members are in other zones; members do not change their zone",
-                    "raise spec.replicas: new members come to the smallest zone"));
+                    "spec.topology.zones lists " + zone + ", but all "
+                            + world.spec().replicas() + " members are in other zones, and members cannot change zones",
+                    "increase spec.replicas; new members are placed in the smallest zone"));
         }
     }
 }

@@ -14,8 +14,8 @@ import io.kvcluster.ring.Ring;
 import java.util.List;
 
 /**
- * Warns of pods that came back with another store on their old claim: it is unknown what happened to the old store. The new store
- * is not counted, and replaces the old one only after a human confirmed the loss.
+ * Reports pods that restarted with a different store on the same PVC. The fate of the old store is unknown, so the new
+ * store does not count and replaces the old one only after an administrator confirms the loss.
  */
 final class LostStores {
     private LostStores() {}
@@ -41,15 +41,15 @@ final class LostStores {
                 .flatMap(PodView::report)
                 .map(NodeReport::storeId)
                 .orElse("another store");
-        return member.getName() + " came back with store " + found + ", but the ring knows it with "
-                + member.getStoreId() + ": its disk is gone. Its "
+        return member.getName() + " restarted with store " + found + ", but the ring expects store "
+                + member.getStoreId() + ": its data is missing. Its "
                 + ring.partitionsOf(member.getStoreId()).size()
-                + " partitions have one live copy less; the empty store is not counted";
+                + " partitions each have one live replica fewer, because the empty store does not count";
     }
 
     private static String remedy(Member member) {
-        return "give " + member.getName() + " the volume of store " + member.getStoreId()
-                + " back; or, if that data is gone for good, let others take its place: kubectl annotate kvc NAME "
+        return "reattach the volume of store " + member.getStoreId() + " to " + member.getName()
+                + "; or, if the data is permanently lost, replace the member: kubectl annotate kvc NAME "
                 + Labels.REPLACE_STORE + "=" + member.getStoreId();
     }
 }

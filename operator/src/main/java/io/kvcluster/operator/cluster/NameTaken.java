@@ -9,7 +9,7 @@ import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Owner;
 import java.util.Locale;
 
-/** A name that the cluster needs belongs to another owner's object. That object is left as it is. */
+/** Describes a name conflict with an object that has another owner. The operator never modifies that object. */
 final class NameTaken {
     private NameTaken() {}
 
@@ -19,37 +19,37 @@ final class NameTaken {
         String its = cluster.getMetadata().getName();
         String resource = kind.toLowerCase(Locale.ROOT) + " " + name;
         String object = kind + "/" + name;
-        String othersName = "rename it, or make a KvCluster of another name";
+        String othersName = "rename or delete it, or give the KvCluster a different name";
         if (found instanceof PersistentVolumeClaim) {
             return new Wait(
                     Check.NAME_TAKEN,
                     object,
                     "a pod would store its data on " + object
-                            + ", which is there already and not labelled as this KvCluster's",
-                    "if the pod may use what is on it: kubectl label " + resource + " " + Labels.CLUSTER + "=" + its
-                            + "; else make a KvCluster of another name");
+                            + ", which already exists and is not labelled for this KvCluster",
+                    "to let the pod use the existing data, run kubectl label " + resource + " " + Labels.CLUSTER + "="
+                            + its + "; otherwise give the KvCluster a different name");
         }
         if (found instanceof ConfigMap) {
             return new Wait(
                     Check.NAME_TAKEN,
                     object,
-                    "the ring belongs into " + object + ", which is there already and not labelled as this KvCluster's",
-                    "if it is this cluster's ring: kubectl label " + resource + " " + Labels.CLUSTER + "=" + its
-                            + "; else " + othersName);
+                    "the ring must be stored in " + object
+                            + ", which already exists and is not labelled for this KvCluster",
+                    "if it holds this cluster's ring, run kubectl label " + resource + " " + Labels.CLUSTER + "=" + its
+                            + "; otherwise " + othersName);
         }
         if (Owner.isLeftBehind(cluster, found)) {
             return new Wait(
                     Check.NAME_TAKEN,
                     object,
                     object + " was left behind by an earlier KvCluster of this name",
-                    "to give it to this one, its pods go on: kubectl annotate " + resource + " " + Labels.ADOPT + "="
-                            + its);
+                    "adopt it without restarting pods: kubectl annotate " + resource + " " + Labels.ADOPT + "=" + its);
         }
         return new Wait(
                 Check.NAME_TAKEN,
                 object,
-                object + " is there already and belongs to "
-                        + Owner.nameOf(found).orElse("somebody else") + ", not to this KvCluster: it is left as it is",
+                object + " already exists and belongs to " + Owner.nameOf(found).orElse("another owner")
+                        + ", not to this KvCluster; the operator does not modify it",
                 othersName);
     }
 }

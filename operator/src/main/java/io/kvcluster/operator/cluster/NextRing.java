@@ -25,16 +25,18 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Plans the next ring: only when each reachable member has the present one, and more than half of the members say so. Other
- * defaults go first: they change no partition, so no message of the old epoch is refused and no pod restarts (ADR 11). Then come
- * other members, copies and quorums ({@link RingMoves}).
+ * Plans the next ring. It is written only when every reachable member has the current ring and a majority of the
+ * members has confirmed it.
+ *
+ * <p>Changes to defaults come first. They affect no partition, so requests from the previous epoch stay valid and no
+ * pod restarts (ADR 11). Changes to members, replication factor and quorums follow ({@link RingMoves}).
  */
 final class NextRing {
     private static final String STRONG = "strong";
 
     private NextRing() {}
 
-    /** @param given each reachable member has the present ring */
+    /** @param given whether every reachable member has the current ring */
     static MoveProgress plan(Observation world, Ring ring, boolean given, List<Step> steps, List<Wait> waits) {
         RingMoves.staleMarks(world, ring).forEach(mark -> steps.add(new Step.UnmarkDrained(mark.claim(), mark.uid())));
         RingMoves.Decision moves = RingMoves.decide(world, ring);
@@ -57,7 +59,7 @@ final class NextRing {
     private static Optional<Step.AdvanceRing> next(
             Observation world, Ring ring, RingMoves.Decision moves, List<Wait> waits) {
         Defaults wanted = defaults(world, ring, waits);
-        // a ring with a single leader has no siblings, so the leader goes first
+        // Single-leader mode does not support siblings, so leave that mode before changing conflict resolution.
         boolean later = ring.table().getMode() == Mode.SINGLE_LEADER
                 && !wanted.getConflictResolution().equals(ring.defaults().getConflictResolution());
         return later || wanted.equals(ring.defaults())
@@ -66,8 +68,9 @@ final class NextRing {
     }
 
     /**
-     * <b>Must</b>: a member of an earlier release refuses a ring whose default level is strong. So that level comes when every member has said
-     * that it knows groups, and stays then.
+     * Returns the defaults for the next ring. <b>Must</b>: releases without Raft reject a ring whose default level is
+     * strong, so that level is set only after every member has reported Raft support. Once set, it is not withdrawn
+     * when a member goes down.
      */
     private static Defaults defaults(Observation world, Ring ring, List<Wait> waits) {
         Defaults wanted = defaults(world.spec());
@@ -92,13 +95,13 @@ final class NextRing {
         missing.ifPresent(member -> waits.add(new Wait(
                 Check.CHANGE_HELD,
                 "KvCluster/" + world.key().name(),
-                "the default level is quorum until every member is up and knows level strong; " + member.getName()
-                        + " has not said so",
-                "spec.image names a release with level strong, and the pod is up")));
+                "the default consistency level stays quorum until every member is up and supports level strong; "
+                        + member.getName() + " has not reported support",
+                "set spec.image to a release that supports level strong, and make sure that the pod is running")));
         return missing.isEmpty() ? wanted : firstDefaults(world.spec());
     }
 
-    /** What every release takes. */
+    /** Returns defaults that every release accepts. */
     static Defaults firstDefaults(KvClusterSpec spec) {
         Defaults wanted = defaults(spec);
         return wanted.getConsistency().equals(STRONG)
@@ -115,14 +118,17 @@ final class NextRing {
                 waits.add(new Wait(
                         Check.NO_NEXT_RING,
                         "KvCluster/" + world.key().name(),
-                        "the spec makes no ring: " + invalid.message(),
+                        "cannot build a valid ring from the spec: " + invalid.message(),
                         "correct the spec"));
                 yield Optional.empty();
             }
         };
     }
 
-    /** Members whose disks are gone, in this ring or the next, will never report and do not count. */
+    /**
+     * Returns a wait unless a majority uses the current ring. Members whose disk is lost in either ring can never
+     * report and are not counted.
+     */
     private static Optional<Wait> minority(Observation world, Ring ring, Ring next) {
         List<Member> voters = ring.members().stream()
                 .filter(member ->
@@ -135,9 +141,9 @@ final class NextRing {
                 : Optional.of(new Wait(
                         Check.WAITING_FOR_MAJORITY,
                         "KvCluster/" + world.key().name(),
-                        told + " of the " + voters.size() + " members told that they use the ring of epoch "
-                                + ring.epoch() + "; the next one is made when more than half do",
-                        "more than half of the members report; " + RecoveryRequest.hint(world)));
+                        told + " of the " + voters.size() + " members have confirmed ring epoch " + ring.epoch()
+                                + "; the next ring requires a majority",
+                        "restore a majority of the members; " + RecoveryRequest.hint(world)));
     }
 
     private static boolean usesIt(Observation world, Ring ring, Member member) {

@@ -30,11 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Plans the objects of a cluster: missing ones are created, changed ones are applied again. */
+/** Plans the cluster's Kubernetes objects: creates missing objects and reapplies those that differ. */
 final class ObjectPlan {
     private ObjectPlan() {}
 
-    /** @param pods false: everything but the StatefulSets, which would start pods */
+    /** @param pods false to skip the StatefulSets, so that no pods start */
     static void plan(Observation world, PodSettings podDefaults, boolean pods, List<Step> steps, List<Wait> waits) {
         KvCluster cluster = world.cluster();
         for (HasMetadata desired : List.of(
@@ -68,8 +68,8 @@ final class ObjectPlan {
     }
 
     /**
-     * Plans a stopped StatefulSet. No member leaves the ring, so no store has to be empty. Missing objects are made when the
-     * cluster goes on.
+     * Scales a StatefulSet to zero. No member leaves the ring, so no drain is needed. A missing StatefulSet is created
+     * when the cluster resumes.
      */
     private static void stop(
             Observation world, String zone, PodSettings podDefaults, List<Step> steps, List<Wait> waits) {
@@ -94,7 +94,9 @@ final class ObjectPlan {
                 .findFirst();
     }
 
-    /** The zone of a present StatefulSet: the spec may not name it any more, when no pod there became a member. */
+    /**
+     * Returns the zone of an existing StatefulSet. The spec may no longer list it if none of its pods became a member.
+     */
     private static String zone(StatefulSet set) {
         return Optional.ofNullable(set.getMetadata().getLabels())
                 .map(labels -> labels.get(Labels.ZONE))
@@ -102,8 +104,8 @@ final class ObjectPlan {
     }
 
     /**
-     * The budget follows the partition of the ring with the least to spare, so that a change of the spec does not loosen it early.
-     * Before the first ring it follows the spec.
+     * Derives the budget from the ring's least fault-tolerant partition, so that a spec change does not relax it before
+     * the ring has changed. Uses the spec before the first ring.
      */
     private static HasMetadata budget(Observation world) {
         KvClusterSpec spec = world.spec();
@@ -114,7 +116,7 @@ final class ObjectPlan {
                         .mapToInt(set -> set.getSpec().getReplicas())
                         .sum());
         if (!Claims.deleted(world).isEmpty()) {
-            return NodeDisruptionBudget.desired(world.cluster(), pods, 0); // each eviction would delete a copy
+            return NodeDisruptionBudget.desired(world.cluster(), pods, 0); // an eviction could destroy a replica
         }
         int spare = world.ring()
                 .map(ObjectPlan::spare)
@@ -134,7 +136,8 @@ final class ObjectPlan {
     }
 
     /**
-     * The StatefulSet never shrinks together with another change: shrinking is a step of its own, with proof, after all others.
+     * Plans one StatefulSet. Scaling it down is a separate step that requires drained stores and runs only after all
+     * other changes are applied.
      */
     private static void statefulSet(
             Observation world, String zone, int count, PodSettings podDefaults, List<Step> steps, List<Wait> waits) {
@@ -142,9 +145,9 @@ final class ObjectPlan {
         Optional<StatefulSet> existing = existing(world, zone);
         if (existing.filter(set -> set.getMetadata().getDeletionTimestamp() != null)
                 .isPresent()) {
-            return; // made anew when it is gone
+            return; // recreated after the deletion completes
         }
-        // Pods go on without their StatefulSet; one that is made for fewer pods would take them away.
+        // Pods outlive an orphan-deleted StatefulSet. Recreating it with fewer replicas would delete them.
         int now = existing.map(set -> set.getSpec().getReplicas()).orElseGet(() -> there(world, name));
         int most = startable(world, name, now, count, waits);
         if (existing.isEmpty() && most == 0) {
@@ -176,7 +179,7 @@ final class ObjectPlan {
                 .orElse(0);
     }
 
-    /** Up to the first pod whose volume is in quarantine. */
+    /** Returns the replica count, capped at the first new pod whose PVC is quarantined. */
     private static int startable(Observation world, String set, int now, int count, List<Wait> waits) {
         for (int ordinal = now; ordinal < count; ordinal++) {
             Optional<Wait> setAside = Claims.setAside(world, Names.pod(set, ordinal));
@@ -208,15 +211,15 @@ final class ObjectPlan {
     }
 
     /**
-     * The wanted StatefulSet, bound to the version that was observed: a number of replicas from an older version could take pods
-     * away.
+     * Returns the desired StatefulSet with the observed resourceVersion as a precondition. A replica count based on a
+     * stale version could delete pods.
      */
     private static StatefulSet sealed(
             Observation world, String zone, int count, PodSettings podDefaults, Optional<StatefulSet> existing) {
         PodSettings settings = StatefulSetSettings.of(
                 world, podDefaults, zone, Names.statefulSet(world.key().name(), zone), existing);
         StatefulSet desired = NodeStatefulSet.desired(world.cluster(), world.spec(), zone, count, settings);
-        // A claim template cannot be changed; claims grow one by one. So it is not compared.
+        // The PVC template is immutable, so exclude it from the hash. PVCs are resized individually.
         List<PersistentVolumeClaim> claims = existing.orElse(desired).getSpec().getVolumeClaimTemplates();
         desired.getSpec().setVolumeClaimTemplates(List.of());
         StatefulSet sealed = Difference.sealed(desired);
@@ -226,8 +229,8 @@ final class ObjectPlan {
     }
 
     /**
-     * Whether the object is there as wanted. A missing object is created, the cluster's own is applied again where it differs, that
-     * of another owner is left alone.
+     * Returns whether the object already matches. Otherwise plans to create or update it, or adds a wait if it has
+     * another owner.
      */
     private static boolean put(
             KvCluster cluster,

@@ -25,16 +25,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Writes the objects of a cluster: creates missing ones, and applies the cluster's own. It never takes an object from another
- * owner; a taken name becomes a wait.
+ * Creates and updates the cluster's objects. It never takes over an object from another owner; a name conflict becomes
+ * a wait.
  */
 final class ObjectWriter {
     /**
-     * No object ever has this version, so an apply that names it creates the object or conflicts with a present one. A plain create
-     * would own its fields for ever: later applies could not remove them.
+     * A resourceVersion that none of these objects has, so an apply with it either creates the object or conflicts. A
+     * plain create would own its fields permanently, and later applies could not remove them.
      */
     private static final String NOT_THERE = "1";
-    /** The field manager of labels alone, so that writing them does not take back other applied fields. */
+    /** A separate field manager for labels, so that applying only labels does not remove other applied fields. */
     private static final String LABELLER = Labels.MANAGER + "-labels";
 
     private final KubernetesClient client;
@@ -45,7 +45,7 @@ final class ObjectWriter {
         this.decisions = decisions;
     }
 
-    /** @param running pods of a StatefulSet that are there already, the lowest ordinals */
+    /** @param running number of pods of a StatefulSet that already exist, counted from ordinal 0 */
     List<Wait> create(KvCluster cluster, HasMetadata desired, int running) {
         Optional<Wait> claim = foreignClaim(cluster, desired, running);
         if (claim.isPresent()) {
@@ -61,7 +61,7 @@ final class ObjectWriter {
         }
     }
 
-    /** Applies the observed object: it carries its uid. */
+    /** Applies an update. The UID in {@code desired} restricts it to the observed object. */
     void apply(KvCluster cluster, HasMetadata desired) {
         if (desired instanceof PodDisruptionBudget budget) {
             removeMaxUnavailable(budget);
@@ -105,7 +105,11 @@ final class ObjectWriter {
                 .serverSideApply();
     }
 
-    /** @throws KubernetesClientException the same, when the name is not taken: the caches did not show the object yet */
+    /**
+     * Handles a failed create: returns a wait if another owner has the name.
+     *
+     * @throws KubernetesClientException the original exception in all other cases, for example if the cache was stale
+     */
     private List<Wait> taken(KvCluster cluster, HasMetadata desired, KubernetesClientException e) {
         if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
             throw e;
@@ -136,7 +140,7 @@ final class ObjectWriter {
         return labels != null && cluster.getMetadata().getName().equals(labels.get(Labels.CLUSTER));
     }
 
-    /** Caches and queries find the object by these labels. */
+    /** Restores the labels that informers and list queries select on. */
     private void label(HasMetadata found, Map<String, String> labels) {
         if (found instanceof ConfigMap map) {
             client.resource(new ConfigMapBuilder(map)
@@ -165,7 +169,7 @@ final class ObjectWriter {
                 .serverSideApply();
     }
 
-    /** The first claim without the cluster's label that pods of the StatefulSet would use, by its name alone. */
+    /** Returns a wait for the first PVC that a new pod would bind by name although it lacks the cluster label. */
     private Optional<Wait> foreignClaim(KvCluster cluster, HasMetadata desired, int running) {
         if (!(desired instanceof StatefulSet set)) {
             return Optional.empty();

@@ -10,7 +10,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.List;
 
-/** The operator's metrics. Any thread. */
+/** The operator's Prometheus metrics. Thread-safe. */
 public final class OperatorMetrics {
     private final Histogram reconciliation;
     private final Counter steps;
@@ -24,28 +24,28 @@ public final class OperatorMetrics {
     public OperatorMetrics(PrometheusRegistry registry) {
         reconciliation = Histogram.builder()
                 .name("kvcluster_operator_reconcile_duration_seconds")
-                .help("One pass over a KvCluster.")
+                .help("Duration of one reconciliation of a KvCluster.")
                 .labelNames("outcome")
                 .register(registry);
         steps = Counter.builder()
                 .name("kvcluster_operator_steps_total")
-                .help("Steps of plans, by type and by how they went.")
+                .help("Reconciliation steps, by type and outcome.")
                 .labelNames("step", "outcome")
                 .register(registry);
         apiErrors = Counter.builder()
                 .name("kvcluster_operator_api_errors_total")
-                .help("Calls that the API server refused, by HTTP code; 0 when it did not answer.")
+                .help("Failed API server requests, by HTTP status code; 0 means no response.")
                 .labelNames("code")
                 .register(registry);
         apiErrors.initLabelValues("0"); // a rate needs the series to exist before its first error
         members = Gauge.builder()
                 .name("kvcluster_operator_members")
-                .help("Members of the ring.")
+                .help("Number of ring members.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
         membersLive = Gauge.builder()
                 .name("kvcluster_operator_members_live")
-                .help("Members that the operator hears of.")
+                .help("Number of members that the operator can reach.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
         underReplicated = Gauge.builder()
@@ -55,12 +55,12 @@ public final class OperatorMetrics {
                 .register(registry);
         stopped = Gauge.builder()
                 .name("kvcluster_operator_stopped")
-                .help("1 while spec.stopped keeps all pods away, else 0.")
+                .help("1 if spec.stopped is true, otherwise 0.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
         available = Gauge.builder()
                 .name("kvcluster_operator_available")
-                .help("1 while the Available condition is True, else 0.")
+                .help("1 if the Available condition is True, otherwise 0.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
     }

@@ -5,9 +5,10 @@ import io.kvcluster.operator.observation.Wait;
 import java.util.List;
 
 /**
- * The steps to do now, in this order, and the waits. At most one step interrupts clients ({@code RestartPod}), and it is the last.
+ * The steps to run, in order, and the waits to report. At most one step (a pod restart) disrupts clients, and it comes
+ * last.
  *
- * @param progress of the ring towards the spec
+ * @param progress progress of the ring towards the spec
  */
 record Plan(List<Step> steps, List<Wait> waits, MoveProgress progress) {
     static final Plan NOTHING = new Plan(List.of(), List.of(), new MoveProgress.Unknown());
@@ -17,7 +18,7 @@ record Plan(List<Step> steps, List<Wait> waits, MoveProgress progress) {
         waits = List.copyOf(waits);
     }
 
-    /** Whether the next pass may come later when the API server refuses these steps. */
+    /** Returns whether all steps can be retried at the slow interval if the API server rejects them. */
     boolean isPatient() {
         return !steps.isEmpty() && steps.stream().allMatch(Step::isPatient);
     }

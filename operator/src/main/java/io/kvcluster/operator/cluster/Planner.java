@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes the plan for an observation. Pure: the same observation gives the same plan. */
+/** Computes the plan for an observation. Pure and deterministic. */
 final class Planner {
     private final PodSettings podDefaults;
 
-    /** @param podDefaults settings of storage pods that do not come from their spec */
+    /** @param podDefaults storage pod settings that do not come from the spec */
     Planner(PodSettings podDefaults) {
         this.podDefaults = podDefaults;
     }
@@ -65,7 +65,8 @@ final class Planner {
     }
 
     /**
-     * At most one restart. A volume that cannot grow does not hold it up, so that a wrong pod template is corrected all the same.
+     * Plans at most one pod restart. A failed volume resize does not block it, so a broken pod template can still be
+     * fixed.
      */
     private static void disruptive(Observation world, List<Step> steps, List<Wait> waits) {
         switch (Rollout.next(world)) {
@@ -91,7 +92,7 @@ final class Planner {
         return new Wait(
                 Check.STOPPED,
                 "spec.stopped",
-                "no storage pod runs; volumes and ring stay as they are, and nobody takes a member's place",
+                "the cluster is stopped: no storage pod runs, volumes and ring are kept, and no member is replaced",
                 "set spec.stopped to false");
     }
 
@@ -99,7 +100,7 @@ final class Planner {
         return new Wait(
                 Check.PAUSED,
                 "spec.paused",
-                "the operator observes and reports, but changes nothing",
+                "reconciliation is paused: the operator updates the status but changes nothing else",
                 "set spec.paused to false");
     }
 }

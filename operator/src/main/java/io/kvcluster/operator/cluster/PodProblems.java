@@ -12,6 +12,7 @@ import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Names;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +23,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reports why pods are not made, do not start, or do not stay. The reasons come from events of the StatefulSet and the states of
- * the pod and its containers; each is told with the field of the spec to correct.
+ * Explains why pods are not created, do not start or keep exiting, based on StatefulSet events and on pod and container
+ * states. Each wait includes the reason from Kubernetes and names the spec field to correct.
  */
 final class PodProblems {
     private static final Set<String> OF_IMAGES =
@@ -34,36 +35,51 @@ final class PodProblems {
 
     private PodProblems() {}
 
-    /** @param cause without a pod's name, so that pods with the same cause are told together */
-    private record PodProblem(Check check, String cause, String remedy) {}
+    /**
+     * @param cause omits the pod name, so that pods with the same cause are reported together
+     * @param detail text that may differ between those pods; the first pod's is shown
+     */
+    private record PodProblem(Check check, String cause, String detail, String remedy) {
+        PodProblem(Check check, String cause, String remedy) {
+            this(check, cause, "", remedy);
+        }
+
+        PodProblem withoutDetail() {
+            return new PodProblem(check, cause, remedy);
+        }
+    }
 
     static void plan(Observation world, List<Wait> waits) {
         new TreeMap<>(world.surroundings().refusals())
                 .forEach((set, why) -> waits.add(new Wait(
                         Check.PODS_NOT_MADE,
                         "StatefulSet/" + set,
-                        "Kubernetes refuses to make pods of StatefulSet/" + set + ": " + shortened(why),
+                        "failed to create pods of StatefulSet/" + set + ": " + shortened(why),
                         remedyOfRefusal(why))));
         Map<PodProblem, List<String>> pods = new LinkedHashMap<>();
+        Map<PodProblem, String> details = new HashMap<>();
         for (String name : world.shape().pods()) {
             world.pod(name)
                     .filter(pod -> !pod.isReady() && pod.pod().getMetadata().getDeletionTimestamp() == null)
                     .flatMap(PodProblems::of)
-                    .ifPresent(trouble -> pods.computeIfAbsent(trouble, _ -> new ArrayList<>())
-                            .add(name));
+                    .ifPresent(problem -> {
+                        pods.computeIfAbsent(problem.withoutDetail(), _ -> new ArrayList<>())
+                                .add(name);
+                        details.putIfAbsent(problem.withoutDetail(), problem.detail());
+                    });
         }
-        pods.forEach((trouble, names) -> waits.add(new Wait(
-                trouble.check(),
+        pods.forEach((problem, names) -> waits.add(new Wait(
+                problem.check(),
                 "Pod/" + names.getFirst(),
                 names.getFirst() + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " more") + ": "
-                        + trouble.cause(),
-                trouble.remedy())));
+                        + problem.cause() + details.getOrDefault(problem, ""),
+                problem.remedy())));
     }
 
     private static String remedyOfRefusal(String why) {
         return why.contains("quota")
-                ? "a larger quota, or less in spec.resources or spec.replicas; a quota of limits wants spec.resources.limits"
-                : "correct what it names: spec.resources, spec.podTemplate, or a policy of the namespace";
+                ? "raise the ResourceQuota, or reduce spec.resources or spec.replicas; a quota on limits requires spec.resources.limits"
+                : "correct spec.resources, spec.podTemplate or the namespace policy, as the message indicates";
     }
 
     private static Optional<PodProblem> of(PodView pod) {
@@ -86,19 +102,21 @@ final class PodProblems {
             String field = own ? "spec.image" : "spec.podTemplate.spec.containers[" + container.getName() + "].image";
             return Optional.of(new PodProblem(
                     Check.IMAGE_NOT_PULLED,
-                    "its image " + container.getImage() + " cannot be had",
-                    "correct " + field + "; or make the image and the right to pull it available"));
+                    "failed to pull image " + container.getImage() + " (" + reason + ")",
+                    message.isEmpty() ? "" : ": " + shortened(message),
+                    "correct " + field
+                            + ", or make sure that the image exists and the pod has credentials to pull it"));
         }
         if (OF_CONTAINERS.contains(reason)) {
             return Optional.of(new PodProblem(
                     Check.POD_NOT_STARTED,
-                    "container " + container.getName() + " cannot be made (" + reason + "): " + shortened(message),
-                    "correct spec.podTemplate, or make what it names"));
+                    "failed to start container " + container.getName() + " (" + reason + "): " + shortened(message),
+                    "correct spec.podTemplate, or create the object that it refers to"));
         }
         return ended(container).map(end -> ended(pod, container, end));
     }
 
-    /** The container's last failure: its present one, or that before its last start. */
+    /** Returns the container's latest failed termination, from its current or previous state. */
     private static Optional<ContainerStateTerminated> ended(ContainerStatus container) {
         return Stream.of(container.getState(), container.getLastState())
                 .filter(Objects::nonNull)
@@ -111,16 +129,16 @@ final class PodProblems {
         if ("OOMKilled".equals(end.getReason())) {
             return new PodProblem(
                     Check.POD_OUT_OF_MEMORY,
-                    "container " + container.getName() + " was killed: it needs more than its limit of memory"
+                    "container " + container.getName() + " was killed (OOMKilled) because it exceeded its memory limit"
                             + limit(pod, container.getName()),
-                    "raise spec.resources.limits.memory, or that of spec.podTemplate");
+                    "increase spec.resources.limits.memory, or the limit in spec.podTemplate");
         }
         String last = Optional.ofNullable(end.getMessage()).orElse("").strip();
         return new PodProblem(
                 Check.POD_ENDS,
-                "container " + container.getName() + " ends with exit code " + end.getExitCode()
-                        + (last.isEmpty() ? "" : ", its last words: " + shortened(lastLine(last))),
-                "correct what it says; all of it: kubectl logs " + pod.name() + " --previous");
+                "container " + container.getName() + " exited with code " + end.getExitCode()
+                        + (last.isEmpty() ? "" : ", last output: " + shortened(lastLine(last))),
+                "fix the reported error; for the full log, run kubectl logs " + pod.name() + " --previous");
     }
 
     private static String limit(PodView pod, String container) {
@@ -144,19 +162,19 @@ final class PodProblems {
                 .findFirst()
                 .map(PodCondition::getMessage)
                 .map(why -> new PodProblem(
-                        Check.POD_NOT_SCHEDULED, "no machine takes it: " + shortened(why), remedyOfNoPlace(why)));
+                        Check.POD_NOT_SCHEDULED, "cannot be scheduled: " + shortened(why), remedyOfNoPlace(why)));
     }
 
     private static String remedyOfNoPlace(String why) {
         if (why.contains("unbound") || why.contains("persistentvolumeclaim")) {
-            return "its volume is made: spec.storage.storageClassName names a class that makes volumes; kubectl describe pvc says more";
+            return "check that spec.storage.storageClassName names a StorageClass that can provision volumes; see kubectl describe pvc";
         }
         if (why.contains("volume node affinity")) {
-            return "a machine in the zone of its volume";
+            return "add a schedulable Kubernetes node in the zone of the pod's volume";
         }
         return why.contains("Insufficient")
-                ? "more machines, or less in spec.resources.requests"
-                : "machines as spec.topology.zones and spec.podTemplate (affinity, nodeSelector, tolerations) ask for";
+                ? "add Kubernetes nodes, or reduce spec.resources.requests"
+                : "add Kubernetes nodes that match spec.topology.zones and spec.podTemplate (affinity, nodeSelector, tolerations)";
     }
 
     private static String lastLine(String text) {

@@ -13,12 +13,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Refuses a podTemplate that asks for privileged pods, unless the chart allows them. Privileges that the cluster's pods have
- * already are kept: they were allowed when the pods were made. Pods and StatefulSets prove them, since users who may write a
- * KvCluster may have no right to write those.
+ * Rejects a spec.podTemplate that requests privileged settings, unless the chart allows them.
+ *
+ * <p>Privileges that the cluster's pods already have stay allowed. They are read from the Pods and StatefulSets,
+ * because permission to edit a KvCluster does not imply permission to edit those.
  */
 final class Privileges {
-    private static final String SETTING = "podTemplates.privileged=true in the chart of the operator";
+    private static final String SETTING = "podTemplates.privileged=true in the operator's Helm chart";
 
     private final boolean allowed;
 
@@ -26,7 +27,7 @@ final class Privileges {
         this.allowed = allowed;
     }
 
-    /** Sentences that name field, value and rule. */
+    /** Returns one validation error for each privilege that is not allowed. */
     List<String> refused(KvClusterSpec spec, ResourceReader there) {
         if (allowed) {
             return List.of();
@@ -44,12 +45,12 @@ final class Privileges {
                 .forEach(pod -> had.addAll(PodPrivileges.of(pod)));
         return asked.stream()
                 .filter(privilege -> !had.contains(privilege))
-                .map(privilege -> "spec.podTemplate.spec." + privilege
-                        + " asks for more than storage needs, which takes " + SETTING)
+                .map(privilege ->
+                        "spec.podTemplate.spec." + privilege + " is a privileged setting, which requires " + SETTING)
                 .toList();
     }
 
-    /** Warns of privileges that a spec in force keeps. */
+    /** Warns about existing privileges that would be rejected in a new cluster. */
     Optional<Wait> kept(KvClusterSpec spec) {
         Set<String> has = allowed ? Set.of() : PodPrivileges.of(spec);
         return has.isEmpty()
@@ -57,7 +58,8 @@ final class Privileges {
                 : Optional.of(new Wait(
                         Check.PRIVILEGED_PODS,
                         "spec.podTemplate",
-                        "the pods of this cluster keep what new ones may not ask for: " + String.join(", ", has),
-                        "take it out of the spec, or allow it by " + SETTING));
+                        "the pods of this cluster keep privileged settings that are not allowed for new clusters: "
+                                + String.join(", ", has),
+                        "remove them from spec.podTemplate, or set " + SETTING));
     }
 }

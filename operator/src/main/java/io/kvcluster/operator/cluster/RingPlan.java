@@ -31,8 +31,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Plans the ring. It is made once, when every pod has reported its store; restored from the members when the ConfigMap lost it; and
- * given to every member that does not have it. No second ring history begins while any claim or member carries the id of the first.
+ * Plans ring creation, restoration and distribution. The first ring is written when every pod has reported its store.
+ * If the ConfigMap loses the ring, it is restored from the members. The current ring is pushed to every member that
+ * lacks it.
+ *
+ * <p>Invariant: no new ring history starts while any PVC or member carries the cluster ID of an existing one.
  */
 final class RingPlan {
     private final Observation world;
@@ -58,8 +61,8 @@ final class RingPlan {
             hold(
                     Check.CONFLICTING_HISTORIES,
                     "KvCluster/" + world.key().name(),
-                    "claims and members carry the ids of several clusters: " + String.join(", ", histories),
-                    "decide which data is this cluster's; move the claims of the others away");
+                    "the PVCs and members carry different cluster IDs: " + String.join(", ", histories),
+                    "decide which cluster ID is correct, and remove the PVCs of the other clusters");
             return;
         }
         switch (world.record()) {
@@ -93,17 +96,17 @@ final class RingPlan {
                 hold(
                         Check.RING_FORK,
                         "Pod/" + report.name(),
-                        report.name() + " has another ring of epoch " + ring.epoch() + " than the ConfigMap",
-                        "two operators wrote rings; find out which one the majority of members has");
+                        report.name() + " has a different ring for epoch " + ring.epoch() + " than the ConfigMap",
+                        "two operators may have written rings; stop one, and determine which ring the majority of members has");
                 return;
             }
             if (report.ringEpoch() > ring.epoch()) {
                 hold(
                         Check.RING_NOT_FETCHED,
                         "Pod/" + report.name(),
-                        report.name() + " has the ring of epoch " + report.ringEpoch() + ", the ConfigMap that of "
-                                + ring.epoch() + ", and the newer one could not be read from it yet",
-                        "the pod answers");
+                        report.name() + " has ring epoch " + report.ringEpoch() + ", but the ConfigMap has epoch "
+                                + ring.epoch() + " and the operator could not fetch the newer ring yet",
+                        "make sure that the operator can reach the pod");
                 return;
             }
         }
@@ -118,32 +121,34 @@ final class RingPlan {
             hold(
                     Check.RING_OF_EARLIER_CLUSTER,
                     "KvCluster/" + world.key().name(),
-                    "volumes carry cluster id " + String.join(", ", histories)
-                            + ", but no member told that cluster's ring yet; a second history is never begun on them",
-                    "the pods on those volumes start and report; blockedBy and the pods say what keeps them from it");
+                    "the volumes belong to cluster ID " + String.join(", ", histories)
+                            + ", but no member has reported that cluster's ring yet; the operator never creates a new ring over existing data",
+                    "wait for the pods on those volumes to start; if they do not, check status.blockedBy and kubectl describe pod");
         } else if (unreadable.isPresent()) {
             hold(
                     Check.RING_UNREADABLE,
                     "ConfigMap/" + Names.ringConfigMap(world.key().name()),
-                    "the ConfigMap holds no usable ring (" + unreadable.get() + ") and no member has one",
+                    "the ConfigMap holds no valid ring (" + unreadable.get() + ") and no member has one",
                     "restore the ConfigMap; or, if the cluster never had data, remove its key " + Names.RING_KEY);
         } else {
             first();
         }
     }
 
-    /** Only with a majority of the last known members behind it: a minority may have missed newer rings. */
+    /**
+     * Restores the ring only if a majority of its members has reported, because a minority may have missed newer rings.
+     */
     private void restore(Ring found, Optional<Ring> known) {
         if (known.isPresent() && !(EpochRule.judge(known.get(), found) instanceof EpochRule.Accept)) {
             hold(
                     Check.RING_FORK,
                     "KvCluster/" + world.key().name(),
-                    "a member has a ring of epoch " + found.epoch() + " that does not follow the ConfigMap's of epoch "
+                    "a member has ring epoch " + found.epoch() + ", which is not a successor of the ConfigMap's epoch "
                             + known.get().epoch() + ": " + EpochRule.judge(known.get(), found),
-                    "two operators wrote rings; find out which one the majority of members has");
+                    "two operators may have written rings; stop one, and determine which ring the majority of members has");
             return;
         }
-        // A store that is known to be gone never reports, and no newer ring can come back from it.
+        // A store that is known to be lost never reports and cannot bring back a newer ring.
         List<Member> remaining = found.members().stream()
                 .filter(member -> !member.getDiskGone() && !ReplacedStores.isReplaceable(world, member))
                 .toList();
@@ -156,8 +161,9 @@ final class RingPlan {
             hold(
                     Check.WAITING_FOR_MAJORITY,
                     "KvCluster/" + world.key().name(),
-                    told + " of the " + remaining.size() + " last known members told their ring",
-                    "more than half of them start and report");
+                    told + " of the " + remaining.size()
+                            + " last known members have reported their ring; restoring it requires a majority",
+                    "start a majority of the members");
             return;
         }
         steps.add(new Step.RestoreRing(found));
@@ -183,7 +189,7 @@ final class RingPlan {
                         "Pod/" + name,
                         name + " and " + twin + " have the same store "
                                 + report.get().storeId() + ": one volume is a copy of the other",
-                        "find out which of the two is the copy; delete its claim and pod, which deletes that volume's data");
+                        "identify the cloned volume and delete its PVC and pod; this deletes the data on that volume");
                 return;
             }
             members.add(new NewMember(
@@ -199,7 +205,7 @@ final class RingPlan {
                     "KvCluster/" + key.name(),
                     missing.size() + " of " + world.shape().pods().size() + " pods have not reported their store yet: "
                             + shortened(missing),
-                    "the pods start; kubectl describe pod says what they wait for");
+                    "wait for the pods to start; if they do not, check kubectl describe pod");
             return;
         }
         KvClusterSpec spec = world.spec();
@@ -214,8 +220,9 @@ final class RingPlan {
     }
 
     /**
-     * Gives the ring to members that are up, have their store, and do not know this ring or some of its addresses yet. True when
-     * there are any. Members that begin to hold partitions get it first: from the moment that another one has it, writes there wait for them.
+     * Pushes the ring to reachable members that lack it or some of its addresses, and returns whether there are any.
+     * Members that gain partitions receive it first, because writes wait for them as soon as any other member has the
+     * ring.
      */
     private boolean push(Ring ring) {
         Map<String, String> hints = new HashMap<>();
@@ -249,7 +256,10 @@ final class RingPlan {
         return !first.isEmpty() || !then.isEmpty();
     }
 
-    /** Pods with excluded stores that do not know of the last recovery. They stop serving when they get the ring; nothing waits for them. */
+    /**
+     * Returns pods with excluded stores that have not seen the latest forced recovery. They stop serving when they
+     * receive the ring. No step waits for them.
+     */
     private List<NodeTarget> uninformed(Ring ring) {
         return world.pods().values().stream()
                 .filter(pod -> pod.ringEpoch() < ring.recoveryEpoch()

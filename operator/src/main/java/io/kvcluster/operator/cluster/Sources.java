@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Events that start a pass: a change of any object that carries the cluster's label, and changes of its nodes. */
+/** The event sources that trigger a reconciliation: objects with the cluster label, and node status changes. */
 final class Sources {
     private Sources() {}
 
@@ -33,7 +33,7 @@ final class Sources {
         sources.add(informer(PersistentVolumeClaim.class, context));
         SimpleInboundEventSource<KvCluster> changes = new SimpleInboundEventSource<>("nodes");
         nodes.listen(cluster -> {
-            // Before its start and after its end the event source takes no events.
+            // The event source accepts events only while it is running.
             if (changes.isRunning()) {
                 changes.propagateEvent(new ResourceID(cluster.name(), cluster.namespace()));
             }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Settings of the pods of one StatefulSet. Where an older version made pods differently, the old setting stays if pods would not
- * come back otherwise: their volume may be in another zone, or their files belong to another user.
+ * Computes the pod settings of one StatefulSet. A setting from an earlier release is kept if changing it could prevent
+ * pods from restarting, because their volume is in another zone or their files belong to another user.
  */
 final class StatefulSetSettings {
     private StatefulSetSettings() {}
@@ -43,7 +43,7 @@ final class StatefulSetSettings {
                         .isPresent();
     }
 
-    /** No pod has its volume in another zone. Where the zone is unknown this holds only for a new StatefulSet. */
+    /** Returns whether every pod's volume is in this zone. An unknown zone is accepted only for a new StatefulSet. */
     private static boolean canHold(Observation world, String zone, List<PodView> pods, Optional<StatefulSet> existing) {
         return pods.stream()
                 .filter(pod -> !world.losesVolume(pod.name()))

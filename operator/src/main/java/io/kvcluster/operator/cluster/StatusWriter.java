@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes a status where it differs, without fields that the API server's CRD does not know, and lets the next pass see it even if
- * the caches lag.
+ * Writes the status if it changed, omitting fields that the installed CRD lacks. Caches the result so that the next
+ * reconciliation sees it even if the informer lags.
  */
 final class StatusWriter {
     private static final int FIELD_NOT_DECLARED = 500;
@@ -28,7 +28,7 @@ final class StatusWriter {
         this.definition = definition;
     }
 
-    /** A warning when the API server does not know some fields of this program. */
+    /** Returns a warning if the installed CRD lacks fields that this release uses. */
     Optional<Wait> older() {
         List<String> lacking = definition.lacking();
         return lacking.isEmpty()
@@ -36,12 +36,12 @@ final class StatusWriter {
                 : Optional.of(new Wait(
                         Check.OLDER_DEFINITION,
                         "CustomResourceDefinition/" + Definition.NAME,
-                        "the API server's CRD is older than the operator and lacks " + String.join(", ", lacking)
-                                + ": they have no effect and are not shown",
+                        "the installed CRD is older than the operator and lacks " + String.join(", ", lacking)
+                                + "; these fields are ignored and not shown",
                         Definition.REMEDY));
     }
 
-    /** Whether the cluster has this status already. */
+    /** Returns whether the cluster already has this status. */
     boolean has(KvCluster cluster, KvClusterStatus status) {
         return definition.isSame(status, cluster.getStatus());
     }

@@ -12,34 +12,40 @@ import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.List;
 import java.util.Map;
 
-/** A step of a plan. It can be repeated: after a pass that died half-way it is simply planned anew. */
+/**
+ * One action of a plan. Steps are safe to repeat: after an interrupted reconciliation, the next one plans them again.
+ */
 sealed interface Step {
-    /** For events and metrics, CamelCase. */
+    /** Returns the CamelCase name used as event reason and metric label. */
     default String name() {
         return getClass().getSimpleName();
     }
 
-    /** A sentence for events and the log. */
+    /** Describes the action for events, logs and error messages. */
     String describe();
 
     /**
-     * The step cannot be undone, or interrupts clients: it is planned again from the API server's own objects before it is run.
+     * Returns whether the step is irreversible or disruptive. Such a step is planned again from uncached reads before
+     * it runs.
      */
     default boolean needsRecheck() {
         return false;
     }
 
-    /** Whether the other step, planned from newer objects, has the same purpose. The newer one is then run. */
+    /** Returns whether a step from a newer plan has the same purpose and can run in place of this one. */
     default boolean isSameAs(Step other) {
         return equals(other);
     }
 
-    /** Whether the step gets an event; steps that happen many times in a row are only logged and counted. */
+    /** Returns whether the step is reported as a Kubernetes event. All steps are logged and counted. */
     default boolean isEvent() {
         return true;
     }
 
-    /** The step brings the cluster nearer to its spec; the others only record or pass on the present state. */
+    /**
+     * Returns whether the step moves the cluster towards its spec, as opposed to recording or distributing current
+     * state.
+     */
     default boolean isProgress() {
         return !(this instanceof RecordSpec
                 || this instanceof RefuseRecovery
@@ -49,23 +55,23 @@ sealed interface Step {
                 || this instanceof UnmarkDrained);
     }
 
-    /** A refused step may wait for ten seconds until it is tried again. */
+    /** Returns whether a rejected step can wait 10 s for its retry. */
     default boolean isPatient() {
         return false;
     }
 
-    /** Keeps the spec that is valid now, to follow it when a later one is not. */
+    /** Saves the valid spec as the fallback for a later invalid one. */
     record RecordSpec(String json) implements Step {
         @Override
         public String describe() {
-            return "remembers this spec as the last valid one";
+            return "record this spec as the last valid one";
         }
     }
 
     /**
-     * Creates an object that the caches do not show. An object of another owner with that name stays as it is.
+     * Creates an object that is missing from the caches. An existing object with another owner is not modified.
      *
-     * @param running pods of a StatefulSet that are there already
+     * @param running number of pods of a StatefulSet that already exist
      */
     record Create(HasMetadata desired, int running) implements Step {
         @Override
@@ -80,11 +86,11 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "creates " + desired.getKind() + "/" + desired.getMetadata().getName();
+            return "create " + desired.getKind() + "/" + desired.getMetadata().getName();
         }
     }
 
-    /** Server-side apply to the cluster's own object, as it was observed. */
+    /** Updates an observed object of this cluster with server-side apply. */
     record Apply(HasMetadata desired, String difference) implements Step {
         @Override
         public String name() {
@@ -93,7 +99,7 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "updates " + desired.getKind() + "/" + desired.getMetadata().getName() + ": " + difference
+            return "update " + desired.getKind() + "/" + desired.getMetadata().getName() + ": " + difference
                     + " differs";
         }
     }
@@ -106,11 +112,11 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "creates ConfigMap/" + skeleton.getMetadata().getName() + " for the ring";
+            return "create ConfigMap/" + skeleton.getMetadata().getName() + " for the ring";
         }
     }
 
-    /** Writes the cluster's first ring, which begins its history. */
+    /** Writes the cluster's first ring. */
     record WriteFirstRing(
             List<NewMember> members,
             int replicationFactor,
@@ -127,12 +133,12 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "writes the first ring: " + members.size() + " members, " + partitions + " partitions, "
-                    + replicationFactor + " copies";
+            return "write the first ring: " + members.size() + " members, " + partitions
+                    + " partitions, replication factor " + replicationFactor;
         }
     }
 
-    /** Writes a ring of the members back to the ConfigMap, which was lost, damaged or restored from an older time. */
+    /** Restores the members' ring to a ConfigMap that was deleted, corrupted or rolled back. */
     record RestoreRing(Ring ring) implements Step {
         @Override
         public boolean needsRecheck() {
@@ -141,15 +147,15 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "writes the ring of epoch " + ring.epoch() + " back to the ConfigMap, as the members have it";
+            return "restore ring epoch " + ring.epoch() + " to the ConfigMap from the members";
         }
     }
 
     /**
-     * Writes the next ring: other defaults, or a step towards other members, copies or quorums.
+     * Writes the next ring, with new defaults or one step of a change to members, replication factor or quorums.
      *
-     * @param change a sentence for people
-     * @param routine one step of many
+     * @param change human-readable summary
+     * @param routine whether this is an intermediate step of a rebalance
      */
     record AdvanceRing(Ring next, String change, boolean routine) implements Step {
         @Override
@@ -157,7 +163,7 @@ sealed interface Step {
             return true;
         }
 
-        /** New reports arrive all the time, so a newer plan may do more in the same epoch. */
+        /** Reports arrive continuously, so a newer plan may make more changes in the same epoch. */
         @Override
         public boolean isSameAs(Step other) {
             return other instanceof AdvanceRing advance
@@ -175,7 +181,7 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "writes the ring of epoch " + next.epoch() + ": " + change;
+            return "write ring epoch " + next.epoch() + ": " + change;
         }
     }
 
@@ -188,18 +194,21 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "forces a recovery with the ring of epoch " + next.epoch() + ". " + summary;
+            return "apply a forced recovery at ring epoch " + next.epoch() + ". " + summary;
         }
     }
 
-    /** Overwrites a confirmation that does not match the cluster's state with the reason, so that it cannot apply later. */
+    /**
+     * Replaces a confirmation that does not match the cluster's state with the rejection reason, so that it cannot
+     * apply later.
+     */
     record RefuseRecovery(String confirmation, String annotation) implements Step {
         @Override
         public boolean needsRecheck() {
             return true;
         }
 
-        /** The warning that follows is the event. */
+        /** The RecoveryRefused warning that follows serves as the event. */
         @Override
         public boolean isEvent() {
             return false;
@@ -207,11 +216,11 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "sets " + Labels.FORCE_RECOVERY + " to: " + annotation;
+            return "set " + Labels.FORCE_RECOVERY + " to: " + annotation;
         }
     }
 
-    /** Writes on the claim that its store holds nothing, before a step that could end the pod which reported it. */
+    /** Labels a PVC as drained, before any step that could stop the pod that reported the drain. */
     record MarkDrained(String claim, String uid, String storeId) implements Step {
         @Override
         public boolean needsRecheck() {
@@ -220,18 +229,18 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "marks PersistentVolumeClaim/" + claim + ": store " + storeId + " holds nothing any more";
+            return "mark PersistentVolumeClaim/" + claim + " as drained: store " + storeId + " holds no data";
         }
     }
 
     record UnmarkDrained(String claim, String uid) implements Step {
         @Override
         public String describe() {
-            return "unmarks PersistentVolumeClaim/" + claim + ": its store is a member";
+            return "remove the drained label from PersistentVolumeClaim/" + claim + ": its store is a member";
         }
     }
 
-    /** Takes the pods with the highest ordinals away; their stores hold nothing. */
+    /** Removes the pods with the highest ordinals after their stores are drained. */
     record ShrinkStatefulSet(StatefulSet desired, int from, int to) implements Step {
         @Override
         public boolean needsRecheck() {
@@ -251,12 +260,12 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "shrinks StatefulSet/" + desired.getMetadata().getName() + " from " + from + " to " + to
-                    + ": nothing is held there any more";
+            return "scale down StatefulSet/" + desired.getMetadata().getName() + " from " + from + " to " + to
+                    + ": the removed pods hold no data";
         }
     }
 
-    /** Deletes the claim of a pod that was drained and is gone, where the spec says so. */
+    /** Deletes the PVC of a drained and removed pod, under the Delete reclaim policy. */
     record DeleteClaim(String claim, String uid) implements Step {
         @Override
         public boolean needsRecheck() {
@@ -265,11 +274,13 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "deletes PersistentVolumeClaim/" + claim + ": its store was drained, its pod is gone";
+            return "delete PersistentVolumeClaim/" + claim + ": its store is drained and its pod is removed";
         }
     }
 
-    /** Quarantines such a claim, where the spec says so: no pod starts on it until a human takes the label away. */
+    /**
+     * Quarantines the PVC of a drained and removed pod. No pod starts on it until an administrator removes the label.
+     */
     record QuarantineClaim(String claim, String uid, String since) implements Step {
         @Override
         public boolean needsRecheck() {
@@ -285,13 +296,13 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "quarantines PersistentVolumeClaim/" + claim + ": its store was drained, its pod is gone";
+            return "quarantine PersistentVolumeClaim/" + claim + ": its store is drained and its pod is removed";
         }
     }
 
     /**
-     * Deletes a StatefulSet without its pods, which go on. The next pass makes it anew, with larger claims for later pods:
-     * Kubernetes does not let claim templates be changed.
+     * Deletes a StatefulSet and orphans its pods. The next reconciliation recreates it with a larger PVC template,
+     * which Kubernetes does not allow to be updated in place.
      */
     record RecreateStatefulSet(String set, String uid, String resourceVersion, String from, String to) implements Step {
         @Override
@@ -309,15 +320,15 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "makes StatefulSet/" + set + " anew, its pods go on: claims of new pods grow from " + from + " to "
-                    + to;
+            return "recreate StatefulSet/" + set + " without restarting pods, to resize its PVC template from " + from
+                    + " to " + to;
         }
     }
 
     record PushRing(Publication publication, List<NodeTarget> targets) implements Step {
         @Override
         public String describe() {
-            return "gives the ring of epoch " + publication.ring().epoch() + " and "
+            return "push ring epoch " + publication.ring().epoch() + " and "
                     + publication.hints().size() + " addresses to "
                     + String.join(", ", targets.stream().map(NodeTarget::pod).toList());
         }
@@ -326,7 +337,7 @@ sealed interface Step {
     record LabelClaim(String claim, String clusterId) implements Step {
         @Override
         public String describe() {
-            return "labels PersistentVolumeClaim/" + claim + " with the cluster id";
+            return "label PersistentVolumeClaim/" + claim + " with the cluster ID";
         }
     }
 
@@ -338,7 +349,7 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "annotates PersistentVolumeClaim/" + claim + " so that Argo CD does not prune it";
+            return "annotate PersistentVolumeClaim/" + claim + " so that Argo CD does not prune it";
         }
     }
 
@@ -355,11 +366,11 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "grows PersistentVolumeClaim/" + claim + " from " + from + " to " + to;
+            return "resize PersistentVolumeClaim/" + claim + " from " + from + " to " + to;
         }
     }
 
-    /** Ends the pods of a cluster that is to be stopped. Their data and their places in the ring stay. */
+    /** Stops the pods for spec.stopped. Their data and ring membership are kept. */
     record StopPods(StatefulSet desired, int from) implements Step {
         @Override
         public boolean needsRecheck() {
@@ -377,12 +388,12 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "stops the " + from + " pods of StatefulSet/"
-                    + desired.getMetadata().getName() + "; their volumes and their place in the ring stay";
+            return "stop the " + from + " pods of StatefulSet/"
+                    + desired.getMetadata().getName() + "; their volumes and ring membership are kept";
         }
     }
 
-    /** @param serves the pod may serve clients: it is evicted then, which disruption budgets can refuse */
+    /** @param serves whether the pod may be serving clients; if so it is evicted, which respects disruption budgets */
     record RestartPod(String pod, String uid, String reason, boolean serves) implements Step {
         @Override
         public boolean needsRecheck() {
@@ -391,7 +402,7 @@ sealed interface Step {
 
         @Override
         public String describe() {
-            return "restarts Pod/" + pod + ": " + reason;
+            return "restart Pod/" + pod + ": " + reason;
         }
     }
 }

@@ -45,11 +45,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of a plan. A step that fails becomes a wait with the reason; the steps after it still run, since none builds on
- * another within one pass. A conflict is not a failure: the object has changed, and the next pass sees its new state.
+ * Runs the steps of a plan. A failed step becomes a wait, and later steps still run because the steps of one plan are
+ * independent. A conflict is not a failure: the next reconciliation sees the changed object.
  */
 final class StepRunner {
-    /** An observation through the API server instead of the caches, and the plan for it. */
+    /** An observation from uncached reads, and its plan. */
     record Recheck(Observation world, Plan plan) {}
 
     private static final int TOO_MANY_REQUESTS = 429;
@@ -210,12 +210,15 @@ final class StepRunner {
             return List.of(new Wait(
                     Check.EVICTION_REFUSED,
                     "Pod/" + restart.pod(),
-                    "a disruption budget does not let " + restart.pod() + " restart now: " + words(e),
-                    "as many pods are ready as each budget asks for; kubectl get pdb lists them"));
+                    "a PodDisruptionBudget does not allow " + restart.pod() + " to restart now: " + words(e),
+                    "wait until enough pods are ready for every budget; kubectl get pdb lists the budgets"));
         }
     }
 
-    /** Sends one eviction without retries: the client would repeat a refused one for minutes and hold up the pass. */
+    /**
+     * Sends one eviction without retries. The client would otherwise retry a refusal for minutes and block the
+     * reconciliation.
+     */
     private void evict(ClusterKey key, String pod, String uid, @Nullable String resourceVersion) {
         Eviction eviction = new EvictionBuilder()
                 .withNewMetadata()
@@ -255,7 +258,7 @@ final class StepRunner {
                 List.of(new Wait(
                         Check.NO_PLACEMENT,
                         "KvCluster/" + cluster.getMetadata().getName(),
-                        "the members and the spec make no ring: " + String.join("; ", problems),
+                        "cannot build a valid ring from the members and the spec: " + String.join("; ", problems),
                         "correct the spec"));
         };
     }
@@ -264,7 +267,7 @@ final class StepRunner {
     private void write(Observation live, Ring ring) {
         ConfigMap read = live.ringMap()
                 .orElseThrow(() -> new KubernetesClientException(
-                        "the ring's ConfigMap is not there yet", HttpURLConnection.HTTP_CONFLICT, null));
+                        "the ring ConfigMap does not exist yet", HttpURLConnection.HTTP_CONFLICT, null));
         ConfigMap next = RingConfigMap.withRing(read, RingJson.write(ring.table()));
         ReplacedStores.times(live, ring).ifPresent(times -> RingConfigMap.annotate(next, Labels.GIVEN_UP, times));
         client.resource(next).update();
@@ -285,13 +288,13 @@ final class StepRunner {
                                 Check.RING_NOT_ACKNOWLEDGED,
                                 "Pod/" + target.pod(),
                                 target.pod() + " did not acknowledge the ring: " + why,
-                                "the pod answers"));
+                                "make sure that the operator can reach the pod"));
                     case PushOutcome.Refused(String verdict, String why) ->
                         failures.add(new Wait(
                                 Check.RING_REFUSED,
                                 "Pod/" + target.pod(),
-                                target.pod() + " refused the ring as " + verdict + ": " + why,
-                                "find out where its data comes from; its volume may belong to another cluster"));
+                                target.pod() + " rejected the ring as " + verdict + ": " + why,
+                                "check the origin of the pod's data; its volume may belong to another cluster"));
                 }
             });
         }
@@ -343,7 +346,7 @@ final class StepRunner {
         patchClaim(key, grow.claim(), Map.of("metadata", Map.of("uid", grow.uid()), "spec", request));
     }
 
-    /** A label for exactly the observed claim; null takes it away. */
+    /** Returns a patch that sets a label on the PVC with this UID. A null value removes the label. */
     private static Map<String, Object> metadata(String uid, String label, @Nullable String value) {
         Map<String, @Nullable Object> labels = new HashMap<>();
         labels.put(label, value);
@@ -376,7 +379,7 @@ final class StepRunner {
                 recreate.resourceVersion());
     }
 
-    /** Deletes exactly the observed object: same uid, and, where a version is given, unchanged since. */
+    /** Deletes an object only if its UID, and its resourceVersion if given, still match. */
     private void delete(String path, @Nullable String propagation, String uid, @Nullable String resourceVersion) {
         client.raw(
                 path,
@@ -394,17 +397,18 @@ final class StepRunner {
             return Wait.ofFailedStep(
                     step.name(),
                     "PersistentVolumeClaim/" + grow.claim(),
-                    "it cannot grow from " + grow.from() + " to " + grow.to() + ". The API server says: " + message,
-                    "a storage class that lets volumes grow (allowVolumeExpansion); pods go on with what they have");
+                    "failed to resize PersistentVolumeClaim/" + grow.claim() + " from " + grow.from() + " to "
+                            + grow.to() + ": " + message,
+                    "set allowVolumeExpansion on the StorageClass; until then the pods keep running at the current size");
         }
         return Wait.ofFailedStep(
                 step.name(),
                 "KvCluster/" + cluster.getMetadata().getName(),
-                "the operator could not do this: " + step.describe() + ". The API server says: " + message,
-                "correct what the API server complains of; it is tried again");
+                "failed to " + step.describe() + ": " + message,
+                "fix the error that the API server reported; the operator retries automatically");
     }
 
-    /** The API server's own message, where it sent one. */
+    /** Returns the API server's status message, or the exception message if there is none. */
     private static String words(KubernetesClientException e) {
         return e.getStatus() != null && e.getStatus().getMessage() != null
                 ? e.getStatus().getMessage()

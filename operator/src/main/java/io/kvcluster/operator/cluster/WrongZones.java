@@ -13,7 +13,10 @@ import io.kvcluster.operator.volumes.Claims;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Warns of pods that run in another zone than the ring counts their copies for: the ring then promises more than it holds. */
+/**
+ * Warns about pods that run in a different zone than the ring records. The cluster then tolerates a zone failure less
+ * well than the ring implies.
+ */
 final class WrongZones {
     private WrongZones() {}
 
@@ -32,7 +35,10 @@ final class WrongZones {
                 .forEach(set -> waits.add(unknown(set)));
     }
 
-    /** An older version made the StatefulSet without its zone, and the zones of its pods are unknown. */
+    /**
+     * Returns whether the StatefulSet, created by an earlier release, allows pods outside its zone while some pod's
+     * actual zone is unknown.
+     */
     private static boolean leadsPast(Observation world, String key, StatefulSet set) {
         String zone = set.getMetadata().getLabels().getOrDefault(Labels.ZONE, "");
         return !zone.isEmpty()
@@ -47,18 +53,18 @@ final class WrongZones {
         return new Wait(
                 Check.ZONE_UNKNOWN,
                 "StatefulSet/" + name,
-                "spec.podTemplate's node affinity let pods of StatefulSet/" + name
-                        + " run outside of their zone, and the operator may not read where they run",
-                "if all run in their zone: kubectl delete statefulset " + name
-                        + " --cascade=orphan; the pods go on, and it is made anew with the zone in each alternative");
+                "the node affinity in spec.podTemplate allows pods of StatefulSet/" + name
+                        + " to run outside their zone, and the operator lacks permission to read their actual zone",
+                "if all pods are in the correct zone, run kubectl delete statefulset " + name
+                        + " --cascade=orphan; the pods keep running, and the operator recreates it with the zone in every affinity term");
     }
 
     private static Wait told(PodView pod, String zone) {
         return new Wait(
                 Check.WRONG_ZONE,
                 "Pod/" + pod.name(),
-                pod.name() + " runs in zone " + zone + ", but its copies count for zone " + pod.zone() + ": to lose "
-                        + zone + " may be to lose more copies than the ring promises",
-                "its volume is there too. To move it to its zone, " + Claims.renewal(pod.name()));
+                pod.name() + " runs in zone " + zone + ", but the ring places its replicas in zone " + pod.zone()
+                        + ": an outage of " + zone + " may take down more replicas than the placement allows",
+                "its volume is also in the wrong zone, so replace the volume " + Claims.renewal(pod.name()));
     }
 }

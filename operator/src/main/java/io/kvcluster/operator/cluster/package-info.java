@@ -1,13 +1,15 @@
 /**
- * One pass over a KvCluster, top to bottom in {@link io.kvcluster.operator.cluster.ClusterReconciler}: observe, plan, run, report.
- *
+ * Reconciliation of a KvCluster. {@link io.kvcluster.operator.cluster.ClusterReconciler} runs four phases:
  * <ol>
- *   <li>Observe: one immutable observation of caches and node reports.
- *   <li>Plan: {@code Planner}, a pure function from that observation to steps and waits. Nothing is remembered between passes.
- *   <li>Run: {@code StepRunner}. A step that cannot be undone is planned again from the API server's own objects, and run only if
- *       that plan says the same.
- *   <li>Report: status, events, one line of log for each decision.
+ * <li>Observe: take an immutable snapshot of the informer caches and the node reports.
+ * <li>Plan: {@link io.kvcluster.operator.cluster.Planner} is a pure function from the snapshot to steps and waits. It
+ * keeps no state between reconciliations.
+ * <li>Run: {@link io.kvcluster.operator.cluster.StepRunner} executes the steps. Before an irreversible step it plans
+ * again from uncached reads, and runs the step only if the new plan still contains it.
+ * <li>Report: write the status and events, and log each decision.
  * </ol>
+ *
+ * <p>Different clusters may be reconciled concurrently, but each by only one thread at a time.
  */
 @NullMarked
 package io.kvcluster.operator.cluster;

@@ -3,7 +3,11 @@ package io.kvcluster.operator.console;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** An HTTP answer. @param headers besides those that every answer has */
+/**
+ * An HTTP response.
+ *
+ * @param headers headers in addition to the common ones
+ */
 record Answer(int code, String contentType, byte[] body, Map<String, String> headers) {
     static Answer json(Object body) {
         return new Answer(200, "application/json", Json.bytes(body), Map.of());

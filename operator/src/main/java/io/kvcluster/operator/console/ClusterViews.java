@@ -27,10 +27,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clusters as the operator sees them, with times of this moment, which the status of a KvCluster does not have. Any thread.
+ * Builds the cluster endpoints' responses. Unlike the KvCluster status, they include live heartbeat times. Thread-safe.
  */
 public final class ClusterViews {
-    /** A settled cluster is observed every ten seconds: three observations are missing. */
+    /** Three missed reconciliations of a settled cluster, which is observed every 10 s. */
     static final Duration STALE_AFTER = Duration.ofSeconds(30);
 
     static final int MOVES_SHOWN = 64;
@@ -40,7 +40,7 @@ public final class ClusterViews {
     private final Supplier<OperatorRole> role;
     private final InstantSource clock;
 
-    /** @param states of the nodes of a cluster at this moment, by pod uid */
+    /** @param states returns the live node states of a cluster, by pod UID */
     public ClusterViews(
             LastPasses lastPasses,
             Function<ClusterKey, Map<String, WatchState>> states,
@@ -62,7 +62,7 @@ public final class ClusterViews {
         }
     }
 
-    // --- endpoints; without a name they answer for the only cluster
+    // --- endpoints; without a cluster name they use the only cluster
 
     Answer clusters() {
         Predicate<String> watching = leading().watching();
@@ -135,7 +135,7 @@ public final class ClusterViews {
                 leader.map(known -> known.group().term()).orElse(null)));
     }
 
-    /** The canonical text, whose hash the ring carries. Headers tell its age. */
+    /** Returns the ring's canonical JSON, which its hash covers. Headers report the observation time and staleness. */
     Answer ring(Optional<ClusterKey> name) {
         Found found = find(name, "/ring");
         byte[] text = RingJson.write(found.ring().table()).getBytes(StandardCharsets.UTF_8);
@@ -144,7 +144,7 @@ public final class ClusterViews {
                 .with("X-KV-Stale", String.valueOf(found.seen().stale()));
     }
 
-    /** Calculates what a change of the spec would move; no change begins. */
+    /** Previews the partition moves of a spec change without starting it. */
     Answer plan(Optional<ClusterKey> name, Query query) {
         Found found = find(name, "/plan");
         Ring ring = found.ring();
@@ -164,20 +164,20 @@ public final class ClusterViews {
                 possible.obstacles()));
     }
 
-    // --- finding the cluster
+    // --- cluster lookup
 
     private OperatorRole.Leading leading() {
         return switch (role.get()) {
             case OperatorRole.Leading leading -> leading;
             case OperatorRole.Starting _ ->
-                throw Problem.of(Reason.STARTING, "this operator has not seen all objects yet")
+                throw Problem.of(Reason.STARTING, "the operator is starting and its caches have not synced yet")
                         .refused();
             case OperatorRole.Standby(Optional<String> leader) ->
                 throw new Problem(
                                 Reason.STANDBY,
-                                "this replica of the operator waits and looks at nothing; "
-                                        + leader.map(pod -> "pod " + pod + " leads: ask there")
-                                                .orElse("nobody is known to lead"),
+                                "this operator replica is a standby; "
+                                        + leader.map(pod -> "send the request to the leader, pod " + pod)
+                                                .orElse("no leader is known yet"),
                                 leader.<Map<String, Object>>map(pod -> Map.of("leader", pod))
                                         .orElse(Map.of()))
                         .refused();
@@ -194,7 +194,7 @@ public final class ClusterViews {
                             Reason.CLUSTER_NOT_FOUND,
                             "cluster",
                             key.toString(),
-                            "a KvCluster that this operator looks after, as listed at /clusters")
+                            "a KvCluster that this operator manages; see /clusters")
                     .refused();
         }
         return found(key, lastPass, watching.test(key.namespace()));
@@ -223,7 +223,7 @@ public final class ClusterViews {
         if (!watching) {
             because = "a watch on the API server is broken";
         } else if (age.compareTo(STALE_AFTER) > 0) {
-            because = "no pass has ended well for " + age.toSeconds() + " s";
+            because = "no reconciliation has succeeded for " + age.toSeconds() + " s";
         }
         long epoch =
                 lastPass.world().flatMap(Observation::ring).map(Ring::epoch).orElse(0L);
@@ -235,7 +235,7 @@ public final class ClusterViews {
         return found.lastPass().world().map(world -> new NodeViews(world, states.apply(found.key())));
     }
 
-    // --- parts
+    // --- response fragments
 
     private Responses.Summary summary(Found found) {
         List<Responses.Node> nodes = members(found).map(NodeViews::all).orElse(List.of());

@@ -23,9 +23,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
-/** The operator's HTTP server. No request changes anything. */
+/** The operator's HTTP server. All endpoints are read-only. */
 public final class Console implements AutoCloseable {
-    /** Requests under way, probes and scrapes aside. */
+    /** Maximum number of concurrent requests, excluding probes and metric scrapes. */
     static final int MAX_REQUESTS = 64;
 
     private static final int BACKLOG = 50;
@@ -37,20 +37,20 @@ public final class Console implements AutoCloseable {
     private final Routes routes;
 
     /**
-     * Address and visibility.
+     * Bind address and access rules. Health and metrics are always open.
      *
-     * @param port 0 for any free one
-     * @param showsClusters false for health and metrics alone
-     * @param toAnybody false to show clusters only to requests that arrive on loopback, as those of kubectl port-forward do:
-     *     Kubernetes controls who may use that. Health and metrics are open in any case
+     * @param port 0 picks a free port
+     * @param showsClusters false to serve only health and metrics
+     * @param toAnybody false to serve cluster data only on loopback, which kubectl port-forward uses and Kubernetes
+     *     RBAC therefore controls
      */
     public record Access(String address, int port, boolean showsClusters, boolean toAnybody) {}
 
     /**
-     * The answers to the kubelet's probes.
+     * The checks behind the kubelet's probes.
      *
-     * @param live false when the process should be restarted: an informer died
-     * @param ready false until the caches are filled (a standby is ready)
+     * @param live false if an informer has stopped and the process needs a restart
+     * @param ready false until the caches have synced; a standby is ready
      */
     public record Probes(BooleanSupplier live, BooleanSupplier ready) {}
 
@@ -61,9 +61,9 @@ public final class Console implements AutoCloseable {
     }
 
     /**
-     * Starts to serve.
+     * Starts the server.
      *
-     * @throws IOException the port is taken
+     * @throws IOException if the port cannot be bound
      */
     public static Console start(Access access, Probes probes, ClusterViews views, PrometheusRegistry registry)
             throws IOException {
@@ -105,7 +105,7 @@ public final class Console implements AutoCloseable {
         }
     }
 
-    /** Probes and scrapes are answered also when there is no room for others. */
+    /** Applies access rules and the concurrency limit. Probes and metric scrapes bypass both. */
     private Answer admitted(HttpExchange exchange) {
         String path = exchange.getRequestURI().getPath();
         if (path.startsWith("/health/") || path.equals("/metrics")) {
@@ -117,7 +117,7 @@ public final class Console implements AutoCloseable {
             return refused.get().answer();
         }
         if (!free.tryAcquire()) {
-            return Problem.of(Reason.OVERLOADED, MAX_REQUESTS + " requests are under way; try again later")
+            return Problem.of(Reason.OVERLOADED, MAX_REQUESTS + " requests are already in progress; retry later")
                     .answer();
         }
         try {
@@ -127,18 +127,18 @@ public final class Console implements AutoCloseable {
         }
     }
 
-    /** Refuses requests by the address that they arrived on, and by the page that made them. */
+    /** Returns an error if the request arrived on a disallowed interface or is cross-origin. */
     static Optional<Problem> refused(Access access, InetAddress arrivedAt, Headers headers) {
         if (!access.toAnybody() && !arrivedAt.isLoopbackAddress()) {
-            return Optional.of(Problem.of(
-                    Reason.FORBIDDEN,
-                    "clusters are shown to kubectl port-forward only; console.anywhere=true in the chart shows them to"
-                            + " whoever reaches this port"));
+            return Optional.of(
+                    Problem.of(
+                            Reason.FORBIDDEN,
+                            "cluster data is served only through kubectl port-forward; set console.anywhere=true in the Helm chart to serve it to any client"));
         }
         String origin = headers.getFirst("Origin");
         return origin == null || origin.replaceFirst("^https?://", "").equals(headers.getFirst("Host"))
                 ? Optional.empty()
-                : Optional.of(Problem.of(Reason.FORBIDDEN, "pages of other servers are not answered"));
+                : Optional.of(Problem.of(Reason.FORBIDDEN, "cross-origin requests are not allowed"));
     }
 
     private Answer answer(HttpExchange exchange, String path) {
@@ -157,20 +157,21 @@ public final class Console implements AutoCloseable {
         if (access.showsClusters()) {
             Answer page = Page.load().answer();
             Answer document = Answer.text("application/json", Page.resource("openapi.json"));
-            all.add(route("/console", "the clusters as a page", _ -> page));
+            all.add(route("/console", "web console", _ -> page));
             all.addAll(Routes.ofClusters(views));
-            all.add(route("/openapi", "this interface as OpenAPI 3.1", _ -> document));
+            all.add(route("/openapi", "OpenAPI 3.1 specification of this API", _ -> document));
         }
         all.add(route(
                 "/health/live",
-                "503 when a restart is needed",
+                "liveness probe; 503 if a restart is needed",
                 _ -> health(probes.live(), "an informer is not running")));
         all.add(route(
                 "/health/ready",
-                "503 until the caches are filled",
-                _ -> health(probes.ready(), "the caches are not filled yet")));
-        all.add(route("/metrics", "Prometheus and OpenMetrics text", call -> metrics(call.accept(), registry)));
-        all.add(route("/", "this list; for browsers the page", call -> index(call.accept(), access, all)));
+                "readiness probe; 503 until the caches have synced",
+                _ -> health(probes.ready(), "the caches have not synced yet")));
+        all.add(route(
+                "/metrics", "metrics in Prometheus or OpenMetrics format", call -> metrics(call.accept(), registry)));
+        all.add(route("/", "this list; redirects browsers to the console", call -> index(call.accept(), access, all)));
         return new Routes(all);
     }
 
@@ -186,7 +187,7 @@ public final class Console implements AutoCloseable {
         try {
             writer.write(out, registry.scrape());
         } catch (IOException e) {
-            throw new UncheckedIOException("a buffer in memory failed", e);
+            throw new UncheckedIOException("failed to write metrics to a memory buffer", e);
         }
         return Answer.text(writer.getContentType(), out.toByteArray());
     }

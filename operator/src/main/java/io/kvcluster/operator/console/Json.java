@@ -3,7 +3,7 @@ package io.kvcluster.operator.console;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-/** Records as JSON. */
+/** Serializes response records to JSON. */
 final class Json {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -13,7 +13,7 @@ final class Json {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("no JSON form of " + value.getClass(), e);
+            throw new IllegalStateException("failed to serialize " + value.getClass(), e);
         }
     }
 }

@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The members of one cluster, joined from the ring, the pods and the nodes' states at this moment. */
+/** Combines the ring, the pods and the live node states of one cluster. */
 final class NodeViews {
     private final Observation world;
     private final Map<String, WatchState> states;
     private final Map<Integer, Integer> held = new HashMap<>();
     private final Map<Integer, Integer> primaries = new HashMap<>();
 
-    /** @param states by pod uid */
+    /** @param states node states by pod UID */
     NodeViews(Observation world, Map<String, WatchState> states) {
         this.world = world;
         this.states = states;
@@ -36,7 +36,7 @@ final class NodeViews {
         }
     }
 
-    /** The members in the order of the ring, then the other pods. */
+    /** Returns the members in ring order, followed by pods that are not members. */
     List<Responses.Node> all() {
         List<Member> members = world.ring().map(Ring::members).orElse(List.of());
         List<Responses.Node> all = new ArrayList<>(these(members));
@@ -121,10 +121,13 @@ final class NodeViews {
         return load.led().values().stream().mapToLong(NodeReport.Led::lag).max().orElse(0);
     }
 
-    /** Who leads the partition's Raft group, and since which term. */
+    /** The leader of a partition's Raft group, and its term. */
     record Leader(String name, NodeReport.Led group) {}
 
-    /** As the members say; one that does not know yet that it lost its place names an older term. */
+    /**
+     * Returns the leader according to the members' reports. The highest term wins, because a deposed leader may still
+     * report itself.
+     */
     Optional<Leader> leader(int partition) {
         return world.ring().map(Ring::members).orElse(List.of()).stream()
                 .flatMap(member -> state(world.pod(member.getName()))
@@ -142,7 +145,7 @@ final class NodeViews {
         return pod.filter(known -> !known.isLeaving()).flatMap(known -> Optional.ofNullable(states.get(known.uid())));
     }
 
-    /** A pod with an address that is not watched yet may be up or down. */
+    /** A pod that has an address but is not watched yet is UNKNOWN. */
     private static String status(Optional<PodView> pod, Optional<WatchState> state) {
         boolean undecided = pod.filter(
                         known -> !known.isLeaving() && known.address().isPresent())

@@ -5,17 +5,17 @@ import java.util.function.Predicate;
 
 /** The role of this replica of the operator, which decides whether its observations are current. */
 public sealed interface OperatorRole {
-    /** Its caches are not filled yet. */
+    /** The caches have not synced yet. */
     record Starting() implements OperatorRole {}
 
     /**
-     * Another replica leads; this one observes no clusters.
+     * Another replica is the leader, so this one observes no clusters.
      *
-     * @param leader the pod that leads; empty while none is known
+     * @param leader the leader's pod; empty if unknown
      */
     record Standby(Optional<String> leader) implements OperatorRole {}
 
-    /** @param watching by namespace; false while a watch of it is broken: observations may be old */
+    /** @param watching returns false for a namespace with a broken watch, whose observations may be stale */
     record Leading(Predicate<String> watching) implements OperatorRole {
         Leading(boolean watching) {
             this(_ -> watching);

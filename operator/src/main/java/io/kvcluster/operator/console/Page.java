@@ -9,11 +9,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
 /**
- * The page for people: markup, style and script in one answer. Its policy lets a browser run this script alone, by its hash, and
- * connect to this server alone.
+ * The web console as a single HTML document with inline style and script. Its Content-Security-Policy allows only that
+ * script, by hash, and only connections to this server.
  */
 record Page(byte[] html, String policy) {
-    /** The policy of all other answers. */
+    /** The Content-Security-Policy of all other responses. */
     static final String NOTHING_ALLOWED = "default-src 'none'; frame-ancestors 'none'";
 
     static Page load() {
@@ -32,11 +32,11 @@ record Page(byte[] html, String policy) {
     static byte[] resource(String name) {
         try (InputStream in = Page.class.getResourceAsStream(name)) {
             if (in == null) {
-                throw new IllegalStateException("no resource " + name + " beside " + Page.class);
+                throw new IllegalStateException("resource " + name + " not found next to " + Page.class);
             }
             return in.readAllBytes();
         } catch (IOException e) {
-            throw new UncheckedIOException("resource " + name + " cannot be read", e);
+            throw new UncheckedIOException("failed to read resource " + name, e);
         }
     }
 
@@ -49,7 +49,7 @@ record Page(byte[] html, String policy) {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
             return "sha256-" + Base64.getEncoder().encodeToString(hash);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

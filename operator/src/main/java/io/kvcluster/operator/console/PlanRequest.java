@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A request for the moves of a change: it makes a spec from its parameters, which has to keep the rules of a real one. */
+/** Handles /plan: builds a hypothetical spec from the query parameters and validates it like a real one. */
 final class PlanRequest {
     private PlanRequest() {}
 
@@ -31,7 +31,7 @@ final class PlanRequest {
         };
     }
 
-    /** The present spec with the requested changes. Quorums that the spec does not name follow the copies. */
+    /** Returns the current spec with the requested changes. Unset quorums follow the replication factor. */
     private static KvClusterSpec spec(KvClusterSpec now, Query query) {
         Optional<List<String>> zones = query.names("zones");
         Topology topology = now.topology();
@@ -70,16 +70,13 @@ final class PlanRequest {
                             Set.of(member.getName(), member.getStoreId()).contains(name))
                     .findFirst()
                     .orElseThrow(() -> Problem.of(
-                                    Reason.INVALID_PARAMETER,
-                                    "replace",
-                                    name,
-                                    "members by name or storeId, as /nodes lists them")
+                                    Reason.INVALID_PARAMETER, "replace", name, "member names or store IDs; see /nodes")
                             .refused()));
         }
         return members;
     }
 
-    /** One line for each member before and after. */
+    /** Returns one entry for each current or future member. */
     static List<Responses.Share> shares(Forecast.Possible plan) {
         List<Responses.Share> shares = new ArrayList<>();
         plan.plan().shares().forEach((name, share) -> shares.add(share(plan, name, share)));

@@ -5,14 +5,14 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A refused request, in the form that storage nodes use (RFC 9457).
+ * An error response in RFC 9457 format, as storage nodes use.
  *
- * @param more members: field, value, limit, leader
+ * @param more extension members: field, value, limit, leader
  */
 record Problem(Reason reason, String detail, Map<String, Object> more) {
     private static final int SHOWN = 64;
 
-    /** The names are part of the interface; names that storage nodes use too mean the same there. */
+    /** These names are part of the API. Names shared with storage nodes have the same meaning. */
     enum Reason {
         KEY_EMPTY(400),
         KEY_TOO_LARGE(400),
@@ -45,13 +45,13 @@ record Problem(Reason reason, String detail, Map<String, Object> more) {
         return new Problem(reason, detail, Map.of());
     }
 
-    /** Names field, value and rule. */
+    /** Creates a validation error that names the field, the value and the rule. */
     static Problem of(Reason reason, String field, String value, String rule) {
         Map<String, Object> more = new LinkedHashMap<>();
         more.put("field", field);
         more.put("value", shortened(value));
         more.put("limit", rule);
-        return new Problem(reason, field + " '" + shortened(value) + "' is wrong: it must be " + rule, more);
+        return new Problem(reason, field + " '" + shortened(value) + "' is invalid: it must be " + rule, more);
     }
 
     Refused refused() {
@@ -78,7 +78,7 @@ record Problem(Reason reason, String detail, Map<String, Object> more) {
         return value.length() <= SHOWN ? value : value.substring(0, SHOWN) + "… (" + value.length() + " characters)";
     }
 
-    /** Carries a problem out of the middle of an endpoint. */
+    /** Aborts an endpoint with an error response. */
     static final class Refused extends RuntimeException {
         private final transient Problem problem;
 

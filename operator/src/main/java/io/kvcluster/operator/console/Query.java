@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of a request, by the rules of the storage nodes: an unknown or repeated parameter is refused and not ignored, and
- * lenient decoding never makes one key of two.
+ * Parses query parameters by the same rules as storage nodes. Unknown and repeated parameters are rejected, and
+ * decoding is strict so that malformed input cannot alias another key.
  */
 final class Query {
     static final int KEY_MAX_BYTES = 4096;
@@ -30,7 +30,7 @@ final class Query {
         this.encoded = encoded;
     }
 
-    /** @param known in the order in which errors list them */
+    /** @param known the allowed parameters, in the order in which errors list them */
     static Query of(@Nullable String raw, List<String> known) {
         Map<String, String> given = new LinkedHashMap<>();
         if (raw == null) {
@@ -48,7 +48,7 @@ final class Query {
             int equals = pair.indexOf('=');
             String name = equals < 0 ? pair : pair.substring(0, equals);
             if (!known.contains(name)) {
-                throw refusal("parameter", "one of those known here (" + allowed + ")", name);
+                throw refusal("parameter", "one of the supported parameters (" + allowed + ")", name);
             }
             if (given.put(name, equals < 0 ? "" : pair.substring(equals + 1)) != null) {
                 throw refusal("parameter", "given once", name);
@@ -57,7 +57,7 @@ final class Query {
         return new Query(given);
     }
 
-    /** A whole number; the rules of the spec check its range. */
+    /** Parses a non-negative integer. Spec validation checks its range. */
     Optional<Integer> number(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !text.get().matches("[0-9]{1,9}")) {
@@ -66,7 +66,7 @@ final class Query {
         return text.map(Integer::valueOf);
     }
 
-    /** Names, separated by commas. */
+    /** Parses a comma-separated list. */
     Optional<List<String>> names(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && text.get().isEmpty()) {
@@ -79,10 +79,14 @@ final class Query {
         return encoded.containsKey(name) ? Optional.of(utf8(name, bytes(name))) : Optional.empty();
     }
 
-    /** A key and how it was written. @param encoding base64url, or empty for UTF-8 */
+    /**
+     * A decoded key and its text in the request.
+     *
+     * @param encoding base64url, or empty for UTF-8
+     */
     record Key(byte[] bytes, String text, Optional<String> encoding) {}
 
-    /** Parameters key and keyEncoding. */
+    /** Parses the key and keyEncoding parameters. */
     Key key() {
         byte[] given = bytes("key");
         String text = utf8("key", given);
@@ -103,7 +107,7 @@ final class Query {
         return new Key(key, text, binary);
     }
 
-    /** Percent-decoded; a plus is a blank. */
+    /** Percent-decodes a parameter. A plus sign decodes to a space. */
     private byte[] bytes(String name) {
         String raw = encoded.getOrDefault(name, "");
         if (NOT_OF_A_URL.matcher(raw).find() || BROKEN_PERCENT.matcher(raw).find()) {
@@ -124,7 +128,7 @@ final class Query {
                             Reason.INVALID_KEY_ENCODING,
                             name,
                             encoded.getOrDefault(name, ""),
-                            "UTF-8; a binary key is given as base64url with keyEncoding=base64url")
+                            "UTF-8; send a binary key as base64url with keyEncoding=base64url")
                     .refused();
         }
     }
@@ -137,7 +141,7 @@ final class Query {
                             Reason.INVALID_KEY_ENCODING,
                             "key",
                             text,
-                            "base64url (RFC 4648, section 5), as keyEncoding says")
+                            "base64url (RFC 4648, section 5), as specified by keyEncoding")
                     .refused();
         }
     }

@@ -9,17 +9,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bodies of the responses. Their names are the interface: openapi.json describes them, and storage nodes use the same names for
- * the same data.
+ * Response bodies. Component names are part of the API: openapi.json documents them, and storage nodes use the same
+ * names for the same data.
  */
 final class Responses {
     private Responses() {}
 
     /**
-     * The subject and the age of a response.
+     * Identifies the cluster of a response and the age of its data.
      *
-     * @param observedAt when the operator last observed the cluster; liveness and heartbeats of nodes are of this moment
-     * @param stale the last observation is older than it should be
+     * @param observedAt time of the last observation; node liveness and heartbeats are always current
+     * @param stale whether the observation may be out of date
      * @param ringEpoch 0 before the first ring
      */
     @JsonInclude(Include.NON_NULL)
@@ -32,15 +32,15 @@ final class Responses {
             long ringEpoch) {}
 
     /**
-     * A member of the ring, or another pod.
+     * A ring member, or a pod that is not a member.
      *
-     * @param state of the ring; LOST_STORE when its pod has another disk; PENDING for a pod that is no member
-     * @param status UP, DOWN, or UNKNOWN while it is watched for too short a time
-     * @param since of status
-     * @param ringEpoch that the node uses, as it reported last
-     * @param phase of the node's process, as it reported last
-     * @param leads how many partitions' Raft groups
-     * @param lag entries that the slowest member of these groups lacks
+     * @param state the member's ring state; LOST_STORE if its pod has a different store; PENDING for a non-member
+     * @param status UP, DOWN, or UNKNOWN if the node has not been watched long enough
+     * @param since when the status last changed
+     * @param ringEpoch the node's last reported ring epoch
+     * @param phase the node's last reported phase
+     * @param leads number of Raft groups that the node leads
+     * @param lag replication lag of the slowest follower in those groups, in entries
      */
     @JsonInclude(Include.NON_NULL)
     record Node(
@@ -66,7 +66,10 @@ final class Responses {
 
     record Nodes(@JsonUnwrapped Seen seen, List<Node> nodes) {}
 
-    /** @param move absent unless the partition moves. @param leader of its Raft group, as the nodes say; absent without one */
+    /**
+     * @param move absent unless the partition is moving
+     * @param leader reported leader of the partition's Raft group; absent if there is none
+     */
     @JsonInclude(Include.NON_NULL)
     record Mapping(
             @JsonUnwrapped Seen seen,
@@ -79,23 +82,24 @@ final class Responses {
             @Nullable String leader,
             @Nullable String term) {}
 
-    /** The replicas that a partition moves to; writes go to these and to the present ones. */
+    /** The target replicas of a move. Writes go to both source and target replicas. */
     record MovingTo(String phase, long copyEpoch, List<Node> replicas) {}
 
     /**
-     * A member's part in a change.
+     * The effect of a change on one member.
      *
-     * @param becomes JOINS, STAYS, LEAVES, or REPLACED: its pod comes back with an empty disk
-     * @param gets,gives partitions
-     * @param bytes of the partitions that it gets, about
+     * @param becomes JOINS, STAYS, LEAVES, or REPLACED (its pod restarts with an empty disk)
+     * @param gets number of partitions gained
+     * @param gives number of partitions lost
+     * @param bytes estimated size of the partitions gained
      */
     record Share(String name, String becomes, int gets, int gives, long bytes) {}
 
     /**
-     * The moves of a change.
+     * The preview of a change.
      *
-     * @param partitionsMoving partitions that move already; they count as if they had arrived
-     * @param obstacles known reasons that would hold it up
+     * @param partitionsMoving partitions that are already moving; the preview treats those moves as complete
+     * @param obstacles known conditions that would block the change
      */
     record Plan(
             @JsonUnwrapped Seen seen,
@@ -110,18 +114,18 @@ final class Responses {
             List<Share> members,
             List<String> obstacles) {}
 
-    /** Members by name, the primary first. */
+    /** A partition move. Members are listed by name, primary first. */
     record Move(int partition, String phase, long copyEpoch, List<String> from, List<String> to) {}
 
     record Condition(String type, String status, String reason, String message, String since) {}
 
     /**
-     * A cluster without its ring.
+     * A cluster's state, without its ring.
      *
-     * @param phase in a word, as in the status
-     * @param operation the change that is under way and how far it is, as in the status
-     * @param moves of the first partitions, at most {@link ClusterViews#MOVES_SHOWN}
-     * @param movesInAll their number
+     * @param phase status.phase of the KvCluster
+     * @param operation status.operation of the KvCluster
+     * @param moves moves of the lowest-numbered partitions, at most {@link ClusterViews#MOVES_SHOWN}
+     * @param movesInAll total number of moves
      */
     @JsonInclude(Include.NON_NULL)
     record Cluster(

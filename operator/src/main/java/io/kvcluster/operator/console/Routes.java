@@ -7,30 +7,30 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The paths with their endpoints, in one place. */
+/** The routing table. */
 final class Routes {
     interface Endpoint {
         Answer answer(Call call);
     }
 
     /**
-     * A request that a route serves.
+     * A request that matched a route.
      *
-     * @param cluster that the path names; empty in short forms
-     * @param accept the header, or empty
+     * @param cluster the cluster in the path; empty for short paths
+     * @param accept the Accept header, or an empty string
      */
     record Call(Optional<ClusterKey> cluster, Query query, String accept) {}
 
     /**
-     * A path; {namespace} and {cluster} in it stand for any segment.
+     * A path and its endpoint. {namespace} and {cluster} match any segment.
      *
-     * @param parameters of the query that it knows
+     * @param parameters the allowed query parameters
      */
     record Route(String path, String about, List<String> parameters, Endpoint endpoint) {
         private static final String NAMESPACE = "{namespace}";
         private static final String CLUSTER = "{cluster}";
 
-        /** The cluster that the path names, if the path fits this route. */
+        /** Returns empty if the path does not match. Otherwise the inner value is the cluster in the path, if any. */
         Optional<Optional<ClusterKey>> match(String asked) {
             String[] mine = path.split("/", -1);
             String[] theirs = asked.split("/", -1);
@@ -72,19 +72,24 @@ final class Routes {
         Endpoint ring = call -> views.ring(call.cluster());
         Endpoint plan = call -> views.plan(call.cluster(), call.query());
         return List.of(
-                route("/clusters", "the clusters that this operator looks after", _ -> views.clusters()),
-                route(ONE, "all that is known of a cluster but its ring", call -> views.cluster(call.cluster())),
-                route(ONE + "/nodes", "its members", nodes),
-                new Route(ONE + "/mapping", "where a key lives (?key=)", KEY, mapping),
-                route(ONE + "/ring", "its ring in canonical form", ring),
-                new Route(ONE + "/plan", "what a change of its spec would move (?replicas=)", CHANGE, plan),
-                route("/nodes", "the members of the only cluster", nodes),
-                new Route("/mapping", "where a key of the only cluster lives (?key=)", KEY, mapping),
-                route("/ring", "the ring of the only cluster", ring),
-                new Route("/plan", "what a change of the only cluster would move (?replicas=)", CHANGE, plan));
+                route("/clusters", "list the clusters that this operator manages", _ -> views.clusters()),
+                route(ONE, "get a cluster's state, without its ring", call -> views.cluster(call.cluster())),
+                route(ONE + "/nodes", "list a cluster's members", nodes),
+                new Route(ONE + "/mapping", "get the partition and replicas of a key (?key=)", KEY, mapping),
+                route(ONE + "/ring", "get a cluster's ring in canonical form", ring),
+                new Route(ONE + "/plan", "preview the moves of a spec change (?replicas=)", CHANGE, plan),
+                route("/nodes", "list the members of the only cluster", nodes),
+                new Route(
+                        "/mapping",
+                        "get the partition and replicas of a key in the only cluster (?key=)",
+                        KEY,
+                        mapping),
+                route("/ring", "get the ring of the only cluster", ring),
+                new Route(
+                        "/plan", "preview the moves of a spec change in the only cluster (?replicas=)", CHANGE, plan));
     }
 
-    /** Without parameters. */
+    /** Creates a route without query parameters. */
     static Route route(String path, String about, Endpoint endpoint) {
         return new Route(path, about, List.of(), endpoint);
     }
@@ -106,7 +111,7 @@ final class Routes {
         return Problem.of(Reason.UNKNOWN_PATH, "path", path, "one of " + known).answer();
     }
 
-    /** For the list at the root. */
+    /** Returns the endpoint list served at the root path. */
     List<Listed> list() {
         return routes.stream()
                 .map(route -> new Listed("GET", route.path(), route.about()))

@@ -1,7 +1,10 @@
 /**
- * The operator's HTTP interface: health, metrics, the clusters as the operator sees them, and a page for people. {@link
- * io.kvcluster.operator.console.ClusterViews} joins the results of the last passes with the nodes' states at this moment. It
- * answers only while this replica leads, and tells the age of each answer. {@code openapi.json} beside it describes every answer.
+ * The operator's read-only HTTP API: health, metrics, cluster state and the web console. {@code openapi.json} specifies
+ * every response.
+ *
+ * <p>{@link io.kvcluster.operator.console.ClusterViews} combines the latest reconciliation results with live node
+ * states. Only the leader serves cluster state, and each response includes the time of its observation. Each request
+ * runs on a virtual thread.
  */
 @NullMarked
 package io.kvcluster.operator.console;

@@ -24,14 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The CRD of this program, beside the one that the API server has. A newer one stays as it is: another operator brought it, and fields
- * are only ever added.
+ * Keeps the installed CRD in step with the bundled one. A newer installed CRD is left unchanged: it came from a newer
+ * operator, and fields are only ever added.
  */
 public final class Definition {
     public static final String NAME = "kvclusters." + KvCluster.GROUP;
-    /** The remedy where the operator may not replace the CRD. */
+    /** The remedy when the operator is not permitted to update the CRD. */
     public static final String REMEDY =
-            "let the operator update it (crd.upgrade=true in the chart), or apply the chart's"
+            "let the operator update it (crd.upgrade=true in the Helm chart), or apply the chart's"
                     + " crds/kvclusters.yaml with kubectl apply --server-side --force-conflicts";
 
     private static final Logger LOG = LoggerFactory.getLogger(Definition.class);
@@ -41,7 +41,7 @@ public final class Definition {
 
     private static final int FORBIDDEN = 403;
     private static final int CONFLICT = 409;
-    /** How long the schema of an older CRD is used before it is read again. */
+    /** How long the schema of an outdated CRD is cached. */
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
     private final KubernetesClient client;
@@ -51,10 +51,10 @@ public final class Definition {
     private volatile String lastFailure = "";
 
     /**
-     * The schema of the API server when it was last read.
+     * The installed schema as last read.
      *
-     * @param status of the status alone
-     * @param lacking fields that only this program knows
+     * @param status the schema of the status field
+     * @param lacking fields that only the bundled CRD declares
      */
     private record ServedSchema(Instant at, JsonNode status, List<String> lacking) {}
 
@@ -64,7 +64,7 @@ public final class Definition {
         this.served = compared(schema(own));
     }
 
-    /** Installs or replaces the CRD where rights allow, and reads the schema that is in force then. */
+    /** Installs or upgrades the CRD if permitted, then reads the resulting schema. */
     public void bring() {
         try {
             write(read());
@@ -123,7 +123,7 @@ public final class Definition {
         return found.getMetadata().getManagedFields().stream().anyMatch(entry -> MANAGER.equals(entry.getManager()));
     }
 
-    /** Replaces the CRD by PUT. Server-side apply would keep validation rules that somebody else had installed. */
+    /** Replaces the CRD by PUT. Server-side apply would keep validation rules that another field manager owns. */
     private CustomResourceDefinition replace(CustomResourceDefinition found) {
         Map<String, String> annotations = new HashMap<>(
                 Objects.requireNonNullElse(found.getMetadata().getAnnotations(), Map.<String, String>of()));
@@ -140,8 +140,8 @@ public final class Definition {
     }
 
     /**
-     * Fields that this program knows and the API server does not, such as status.operation. The CRD is read again from time to
-     * time, since rights may have come meanwhile.
+     * Returns the fields that the installed CRD lacks, such as status.operation. While any are missing, retries the
+     * upgrade periodically in case permission has been granted.
      */
     public List<String> lacking() {
         if (!served.lacking().isEmpty() && served.at().plus(LOOK_AGAIN).isBefore(clock.instant())) {
@@ -150,7 +150,7 @@ public final class Definition {
         return served.lacking();
     }
 
-    /** After the API server refused a field: its CRD may have been set back. */
+    /** Rereads the schema. Call this after the API server rejects a field, because the CRD may have been downgraded. */
     public void refresh() {
         try {
             served = compared(schema());
@@ -159,15 +159,13 @@ public final class Definition {
         }
     }
 
-    /** Whether two statuses are the same to the API server. */
+    /** Returns whether two statuses are equal in the fields that the installed CRD declares. */
     public boolean isSame(KvClusterStatus one, @Nullable KvClusterStatus other) {
         return one.equals(other)
                 || other != null && !served.lacking().isEmpty() && known(one).equals(known(other));
     }
 
-    /**
-     * The cluster without status fields that the API server does not know: it refuses to apply an object with an unknown field.
-     */
+    /** Returns the cluster without undeclared status fields, which server-side apply would reject. */
     public GenericKubernetesResource known(KvCluster cluster) {
         ObjectNode tree = tree(cluster);
         tree.set("status", known(cluster.getStatus()));
@@ -183,7 +181,10 @@ public final class Definition {
                 clock.instant(), schema.path("properties").path("status"), SchemaFields.missing(schema, schema(own)));
     }
 
-    /** The schema in force. Without the right to read CRDs it comes from the API server's OpenAPI document, which lags. */
+    /**
+     * Reads the installed schema. Without permission to read CRDs, uses the API server's OpenAPI document, which can
+     * lag.
+     */
     private JsonNode schema() {
         try {
             CustomResourceDefinition found = read();
@@ -235,7 +236,7 @@ public final class Definition {
         try (InputStream file = KvCluster.class.getResourceAsStream(KvCluster.CRD_RESOURCE)) {
             return Serialization.unmarshal(Objects.requireNonNull(file), CustomResourceDefinition.class);
         } catch (IOException e) {
-            throw new UncheckedIOException("the jar's own CRD cannot be read", e);
+            throw new UncheckedIOException("failed to read the bundled CRD", e);
         }
     }
 }

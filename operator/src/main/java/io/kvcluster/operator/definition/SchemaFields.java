@@ -10,7 +10,7 @@ import java.util.List;
 final class SchemaFields {
     private SchemaFields() {}
 
-    /** Paths that only the second schema declares, the uppermost of each branch. */
+    /** Returns the paths that only {@code own} declares, without descending into them. */
     static List<String> missing(JsonNode served, JsonNode own) {
         List<String> missing = new ArrayList<>();
         collect(served, own, "", missing);
@@ -35,7 +35,7 @@ final class SchemaFields {
         }
     }
 
-    /** Without the fields that the schema does not declare. */
+    /** Returns the value without the fields that the schema does not declare. */
     static JsonNode known(JsonNode value, JsonNode schema) {
         if (keepsAll(schema)) {
             return value;

@@ -1,6 +1,6 @@
 /**
- * The CRD that the API server has. Helm installs a CRD and never changes it again, so the operator brings its own. Without the
- * right to do so it finds out which fields the older CRD lacks, and leaves them out.
+ * Installs and upgrades the KvCluster CRD, because Helm never upgrades CRDs. If the operator lacks that permission, it
+ * detects the fields that the installed CRD lacks and omits them from the status.
  */
 @NullMarked
 package io.kvcluster.operator.definition;

@@ -23,24 +23,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The members, copies and quorums that the ring is to have, and the obstacles: as many members as the spec says, with its copies
- * and quorums. A pod joins when it is up, its store is empty and it takes part in moves.
+ * The target members, replication factor and quorums according to the spec, and the waits that block them. A pod can
+ * join when it is up, has an empty store and supports partition moves.
  *
- * @param wanted without drain proofs
+ * @param wanted the target, without drain proofs
  */
 record DesiredMembers(Wanted wanted, List<Wait> waits) {
     DesiredMembers {
         waits = List.copyOf(waits);
     }
 
-    /** The ring has the members, copies and quorums that the spec wants, nothing moves, and no store is to be given up. */
+    /** Returns whether the ring matches the spec, with no moves in progress and no member to replace. */
     static boolean isFulfilled(Observation world, Ring ring) {
         return ring.members().size() == world.shape().members()
                 && isAsAsked(ring, world.spec())
                 && ReplacedStores.isNobody(world, ring);
     }
 
-    /** The spec wants other members, but no pod can join yet: the ring stays as it is meanwhile. */
+    /**
+     * Returns whether the ring should stay unchanged, for example because the spec adds members but no pod can join
+     * yet.
+     */
     boolean asksNothingOf(Ring ring, KvClusterSpec spec) {
         return wanted.join().isEmpty()
                 && wanted.leave().isEmpty()
@@ -103,8 +106,9 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
             waits.add(new Wait(
                     Check.WAITING_FOR_MEMBERS,
                     "KvCluster/" + world.key().name(),
-                    "pods that are to join have not reported an open store yet: " + String.join(", ", silent),
-                    "the pods start; kubectl describe pod says what they wait for"));
+                    "these pods cannot join because they have not reported an open store yet: "
+                            + String.join(", ", silent),
+                    "wait for the pods to start; if they do not, check kubectl describe pod"));
         }
         return joiners;
     }
@@ -120,7 +124,7 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
                 pod.name(), told.storeId(), told.incarnation(), Names.address(world.key(), pod.name()), pod.zone());
     }
 
-    /** The reason why a pod that reports cannot join. A pod that does not report has no reason here. */
+    /** Returns the reason why a reporting pod cannot join. Empty if it can join or has not reported. */
     private static Optional<Wait> obstacle(Observation world, Ring ring, String name) {
         Optional<NodeReport> report = world.pod(name).flatMap(PodView::report);
         if (report.isEmpty()) {
@@ -131,20 +135,19 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
             return Optional.of(held(
                     Check.WAITING_FOR_MEMBERS,
                     name,
-                    "has not opened its store yet",
-                    "the pod starts; its log says more"));
+                    "it has not opened its store yet",
+                    "wait for the pod to start; if it does not, check its log"));
         }
         if (ring.isExcluded(told.storeId())) {
             return Optional.of(excluded(world, name, told.storeId()));
         }
         if (ring.member(told.storeId()).isPresent()) {
-            return Optional.of(
-                    held(
-                            Check.DUPLICATE_STORE,
-                            name,
-                            "has store " + told.storeId()
-                                    + ", which the ring names already: one volume is a copy of the other",
-                            "find out which of the two is the copy; delete its claim and pod, which deletes that volume's data"));
+            return Optional.of(held(
+                    Check.DUPLICATE_STORE,
+                    name,
+                    "it has store " + told.storeId()
+                            + ", which is already in the ring; one volume is a copy of the other",
+                    "identify the cloned volume and delete its PVC and pod; this deletes the data on that volume"));
         }
         if (!told.moves().follows()) {
             return Optional.of(RingMoves.doesNotFollow(name));
@@ -162,39 +165,41 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
                         + Names.claim(pod) + namespace + " --wait=false && kubectl delete pod " + pod + namespace);
     }
 
-    /** A store that was a member before joins as a new one, when it holds no data of its earlier life. */
+    /** A former member's store can rejoin as a new member only if it holds no data. */
     private static Optional<Wait> returning(Ring ring, String name, NodeReport told) {
         if (!told.clusterId().equals(ring.clusterId())) {
             return Optional.of(held(
                     Check.STORE_OF_OTHER_CLUSTER,
                     name,
-                    "has a store of cluster " + told.clusterId() + ", the ring is of " + ring.clusterId(),
-                    "if nobody needs the data of that cluster, delete the claim and the pod: that deletes it"));
+                    "its store belongs to cluster " + told.clusterId() + ", but the ring belongs to cluster "
+                            + ring.clusterId(),
+                    "if the other cluster's data is not needed, delete the PVC and the pod; this deletes that data"));
         }
         Optional<DrainProof> drain = told.moves().drain();
         if (drain.isEmpty()) {
             return Optional.of(held(
                     Check.STORE_NOT_EMPTY,
                     name,
-                    "has a store that was a member before and has not said what it holds",
-                    "its index is ready"));
+                    "its store is a former member and has not reported whether it is drained",
+                    "wait for the node to load its index"));
         }
         return drain.get().heldRecords() == 0 && drain.get().hints() == 0
                 ? Optional.empty()
-                : Optional.of(held(
-                        Check.STORE_NOT_EMPTY,
-                        name,
-                        "has a store that was a member before and still holds "
-                                + drain.get().heldRecords() + " records and "
-                                + drain.get().hints() + " hints",
-                        "it gives them away by itself; to delete its claim and pod deletes what only it has"));
+                : Optional.of(
+                        held(
+                                Check.STORE_NOT_EMPTY,
+                                name,
+                                "its store is a former member and still holds "
+                                        + drain.get().heldRecords() + " records and "
+                                        + drain.get().hints() + " hints",
+                                "wait for the store to drain; deleting its PVC and pod would lose any data that exists only there"));
     }
 
     private static Wait held(Check check, String pod, String why, String remedy) {
-        return new Wait(check, "Pod/" + pod, pod + " is to join, but " + why, remedy);
+        return new Wait(check, "Pod/" + pod, pod + " cannot join: " + why, remedy);
     }
 
-    /** The pods whose disks have room for the data that they would get. */
+    /** Returns the joining pods that have enough free disk space for their share of the data. */
     private static List<NewMember> withRoom(
             Observation world, Ring ring, Wanted wanted, Reports reports, List<Wait> waits) {
         if (wanted.join().isEmpty() || !(MovePlan.of(ring, wanted, reports) instanceof MovePlan.Result.Possible plan)) {
@@ -211,8 +216,8 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
                 waits.add(held(
                         Check.NO_ROOM,
                         joiner.name(),
-                        "it would get about " + bytes + " bytes and has " + free + " free",
-                        "raise spec.storage.size, or spec.replicas further; or set spec.replicas back, which cancels"));
+                        "it would receive about " + bytes + " bytes but has only " + free + " bytes free",
+                        "increase spec.storage.size or spec.replicas, or revert spec.replicas to cancel the change"));
             } else {
                 fitting.add(joiner);
             }

@@ -17,23 +17,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Members that are down for longer than {@code replaceAfter}. Their disks may be whole and other members may still reach them, so
- * their stores are given up as unreachable, never as gone.
+ * Finds members that have been down for longer than {@code replaceAfter}. Their disks may be intact and other members
+ * may still reach them, so they are replaced as unreachable, never as lost.
  *
- * <p>The status says since when a member is down, and the next operator reads it there. An operator that was just started has to
- * listen for {@code downAfter} first: the member may be back.
+ * <p>The status records when a member went down, so the timer survives operator restarts. A newly started operator
+ * first watches for {@code downAfter}, because the member may have recovered.
  */
 final class DownMembers {
     private DownMembers() {}
 
-    /** The member is to be given up, and others can take over its partitions. */
+    /** Returns whether the member is due for replacement and enough members remain to take over its partitions. */
     static boolean isDue(Observation world, Ring ring, Member member) {
         return isOverdue(world, member)
                 && hearer(world, ring, member).isEmpty()
                 && remaining(ring, member) >= world.spec().replicationFactor();
     }
 
-    /** Members that would be given up if others could take over their partitions. */
+    /** Returns a wait for each overdue member that cannot be replaced. */
     static List<Wait> nowhere(Observation world, Ring ring) {
         return ring.members().stream()
                 .filter(member -> isOverdue(world, member) && !isDue(world, ring, member))
@@ -55,12 +55,12 @@ final class DownMembers {
                         .isPresent();
     }
 
-    /** This operator process has watched the nodes for long enough to have heard every one that is up. */
+    /** Returns whether this process has watched the nodes long enough to have a report from every live one. */
     static boolean hasListened(Observation world) {
         return isOver(world.watchedSince(), world.spec().healing().downAfter(), world.now());
     }
 
-    /** A serving member that hears it: then it is not gone, only the operator cannot reach it. */
+    /** Returns a serving member that can reach this one, which shows that only the operator is cut off from it. */
     private static Optional<Member> hearer(Observation world, Ring ring, Member member) {
         return ring.members().stream()
                 .filter(other -> world.isServing(other)
@@ -74,9 +74,10 @@ final class DownMembers {
         return new Wait(
                 Check.OPERATOR_CUT_OFF,
                 "Pod/" + member.getName(),
-                "the operator does not hear " + member.getName() + " for longer than spec.healing.replaceAfter, but "
-                        + other.getName() + " does: it serves, and nobody takes its place",
-                "the operator reaches the pod again; a network policy may stand between them");
+                "the operator has been unable to reach " + member.getName()
+                        + " for longer than spec.healing.replaceAfter, but " + other.getName()
+                        + " can reach it, so it is not replaced",
+                "restore connectivity from the operator to the pod; check the network policies");
     }
 
     private static Wait nowhere(Observation world, Ring ring, Member member) {
@@ -84,10 +85,10 @@ final class DownMembers {
                 Check.NOWHERE_TO_MOVE,
                 "Pod/" + member.getName(),
                 member.getName()
-                        + " is down for longer than spec.healing.replaceAfter, but without it there are "
-                        + remaining(ring, member) + " members for "
-                        + world.spec().replicationFactor() + " copies: nobody can take its place",
-                "it comes back; or raise spec.replicas, so that others take over what it holds; "
+                        + " has been down for longer than spec.healing.replaceAfter but cannot be replaced: only "
+                        + remaining(ring, member) + " members would remain for replication factor "
+                        + world.spec().replicationFactor(),
+                "restore the pod, or increase spec.replicas so that a new member can take over its partitions; "
                         + RecoveryRequest.hint(world));
     }
 

@@ -21,19 +21,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Calculates what a spec would move before it is applied, with the placement that moves use. Pods that do not exist yet count as
- * members.
+ * Previews the moves that a spec would cause, using the same placement as a real rebalance. Pods that do not exist yet
+ * count as members.
  */
 public final class Forecast {
-    /** The answer. */
     public sealed interface Outcome {}
 
     /**
      * The change is possible.
      *
-     * @param goal as an operation names it
-     * @param partitionsMoving partitions that move already
-     * @param obstacles known reasons that would hold it up; sentences
+     * @param goal the goal as status.operation would show it
+     * @param partitionsMoving number of partitions that are already moving
+     * @param obstacles descriptions of known conditions that would block the change
      */
     public record Possible(
             String goal,
@@ -52,15 +51,15 @@ public final class Forecast {
         }
     }
 
-    /** The members and zones cannot hold so many copies. */
+    /** No placement satisfies the replication factor with these members and zones. */
     public record Impossible(String why) implements Outcome {}
 
-    /** Begins the store id of a pod that does not exist yet. No real store has such an id. */
+    /** Prefix of the placeholder store ID of a pod that does not exist yet. It cannot collide with a real ID. */
     private static final String NOT_THERE_YET = "not there yet: ";
 
     private Forecast() {}
 
-    /** @param replaced members whose pod comes back with an empty disk */
+    /** @param replaced members to treat as restarting with an empty disk */
     public static Outcome of(Observation now, Ring ring, KvClusterSpec spec, List<Member> replaced) {
         Observation then = now.withSpec(spec);
         Wanted wanted = wanted(then, ring, spec, replaced);
@@ -90,7 +89,7 @@ public final class Forecast {
         return withThoseToCome(then, ring, wanted);
     }
 
-    /** Adds the pods that the spec wants as members and that do not join yet, with empty stores. */
+    /** Adds the remaining pods that the spec requires as joining members with empty stores. */
     static Wanted withThoseToCome(Observation world, Ring ring, Wanted wanted) {
         List<NewMember> joiners = new ArrayList<>(wanted.join());
         long places = world.shape().members()
@@ -142,7 +141,7 @@ public final class Forecast {
                 .toList();
     }
 
-    /** The copies of the partition that has the fewest now. */
+    /** Returns the lowest current replica count of any partition, excluding lost disks. */
     static int lowestCopies(Ring ring) {
         int lowest = Integer.MAX_VALUE;
         for (int p = 0; p < ring.partitions(); p++) {
@@ -153,21 +152,21 @@ public final class Forecast {
         return lowest;
     }
 
-    /** Known obstacles only: the disk of a pod that does not exist yet is unknown. */
+    /** Returns the known obstacles. The free space of a pod that does not exist yet cannot be checked. */
     private static List<String> obstacles(Observation then, Ring ring, MovePlan plan, Wanted wanted) {
         List<String> obstacles = new ArrayList<>();
         Topology topology = then.spec().topology();
         List<String> zones = topology == null ? List.of("") : topology.zones();
         then.shape().podsByZone().keySet().stream()
                 .filter(zone -> !zones.contains(zone))
-                .forEach(zone -> obstacles.add("spec.topology.zones does not name " + zone
-                        + ", in which there are members: their number stays as it is until it does"));
+                .forEach(zone -> obstacles.add("spec.topology.zones does not list " + zone
+                        + ", which has members; the cluster cannot be scaled until it is listed"));
         for (Member member : ring.members()) {
             boolean serves = then.isServing(member);
             if (!serves && !isGivenUp(member, wanted)) {
                 obstacles.add(
                         member.getName()
-                                + " does not serve: what it holds is estimated from the others, and no member leaves meanwhile");
+                                + " is not serving: its data size is estimated from other members, and no member can leave until it recovers");
             }
         }
         plan.shares().forEach((name, share) -> {
@@ -176,8 +175,8 @@ public final class Forecast {
                     .map(NodeReport::load)
                     .map(NodeReport.Load::diskFreeBytes);
             free.filter(bytes -> bytes < share.bytes())
-                    .ifPresent(bytes -> obstacles.add(
-                            name + " would get about " + share.bytes() + " bytes and has " + bytes + " free"));
+                    .ifPresent(bytes -> obstacles.add(name + " would receive about " + share.bytes()
+                            + " bytes but has only " + bytes + " bytes free"));
         });
         return obstacles;
     }

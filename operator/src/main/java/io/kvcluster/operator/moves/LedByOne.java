@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether the partitions are to have a single leader. <b>Must</b>: a member of an earlier release refuses a ring that says so, and takes writes of
- * quorums. So that mode begins when every member has said that it knows groups.
+ * Decides whether the ring should use single-leader mode. <b>Must</b>: releases without Raft reject such a ring and
+ * keep accepting quorum writes, so the mode starts only after every member has reported Raft support.
  */
 public final class LedByOne {
     private LedByOne() {}
 
-    /** The pod runs a release that knows groups. */
+    /** Returns whether the pod has reported Raft support. */
     public static boolean isKnown(PodView pod) {
         return pod.report().filter(told -> told.moves().groups().isPresent()).isPresent();
     }
@@ -34,9 +34,9 @@ public final class LedByOne {
         missing.ifPresent(member -> waits.add(new Wait(
                 Check.CHANGE_HELD,
                 "KvCluster/" + world.key().name(),
-                "the cluster stays leaderless until every member is up and knows mode SingleLeader; " + member.getName()
-                        + " has not said so",
-                "spec.image names a release with that mode, and the pod is up")));
+                "the cluster stays leaderless until every member is up and supports mode SingleLeader; "
+                        + member.getName() + " has not reported support",
+                "set spec.image to a release that supports SingleLeader, and make sure that the pod is running")));
         return missing.isEmpty();
     }
 }

@@ -18,12 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Classifies the members of a ring for a forced recovery. Members whose disks the ring already marks as gone are in no list.
+ * Classifies the members of a ring for a forced recovery. Members whose disks the ring already marks as lost are
+ * omitted.
  *
- * @param survivors serve with their own stores
- * @param storeLost their pods run with other stores
- * @param unreachable silent for {@link #SILENCE} towards the operator, the kubelet and all serving members; their volumes may be intact
- * @param undecided the rest: starting, briefly down, or cut off from the operator only
+ * @param survivors members that run with their own stores
+ * @param storeLost members whose pods run with a different store
+ * @param unreachable members that the operator, the kubelet and all serving members have been unable to reach for
+ *     {@link #SILENCE}; their volumes may be intact
+ * @param undecided all others: starting, briefly down, or cut off from the operator only
  */
 record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unreachable, List<Member> undecided) {
     /** Longer than a usual restart of a pod. */
@@ -60,11 +62,11 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
     }
 
     /**
-     * Whether only a forced recovery restores service. If no member survives, every store must be known to be lost: silence everywhere
-     * is more likely an outage of the network or of Kubernetes, and a recovery would discard all data.
+     * Returns whether only a forced recovery can restore service. If no member survives, every store must be known to
+     * be lost: total silence is more likely a network or Kubernetes outage, and a recovery would discard all data.
      *
-     * @param required whether the Available condition asks for a recovery. It allows time for repair and elections, so it decides when
-     *     no member is lost.
+     * @param required whether the Available condition reports RecoveryRequired. That condition allows time for repair
+     *     and elections, so it decides when no member is lost.
      */
     boolean needRecovery(Observation world, Ring ring, BooleanSupplier required) {
         if (survivors.isEmpty() && !unreachable.isEmpty()) {

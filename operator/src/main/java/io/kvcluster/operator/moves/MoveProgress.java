@@ -2,24 +2,24 @@ package io.kvcluster.operator.moves;
 
 import java.util.List;
 
-/** How far the ring is from what the spec wants. */
+/** The progress of the ring towards the spec. */
 public sealed interface MoveProgress {
-    /** The ring is as the spec wants it. */
+    /** The ring matches the spec. */
     record Arrived() implements MoveProgress {}
 
-    /** This pass did not compare ring and spec. */
+    /** This reconciliation did not compare the ring with the spec. */
     record Unknown() implements MoveProgress {}
 
     /**
      * The ring is changing.
      *
-     * @param type of the operation, CamelCase
-     * @param goal names the operation: another goal is another operation
-     * @param partitionsMoving now
-     * @param copiesLeft copies of partitions that members get and do not have completely yet
-     * @param bytesLeft of these copies, about
-     * @param waitingFor the condition for the next step; empty when a step is being done
-     * @param ahead members that come and go until the end
+     * @param type the operation type, in CamelCase
+     * @param goal identifies the operation; a different goal starts a new one
+     * @param partitionsMoving number of partitions that are moving now
+     * @param copiesLeft number of replicas that still have to be copied
+     * @param bytesLeft estimated size of those replicas
+     * @param waitingFor the condition that blocks the next step; empty if a step is running
+     * @param ahead the remaining membership changes
      */
     record UnderWay(
             String type,
@@ -32,9 +32,9 @@ public sealed interface MoveProgress {
             implements MoveProgress {}
 
     /**
-     * @param joining pods that become members, there yet or not
-     * @param leaving members
-     * @param lowestCopies of any partition until the end
+     * @param joining pods that will become members, including pods that do not exist yet
+     * @param leaving members that will leave
+     * @param lowestCopies the lowest replica count that any partition will have during the operation
      */
     record Ahead(List<String> joining, List<String> leaving, int lowestCopies) {
         public Ahead {

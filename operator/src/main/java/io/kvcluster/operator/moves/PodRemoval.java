@@ -15,17 +15,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether a StatefulSet may become smaller. Each pod that would go needs a claim that says that its store was drained; a
- * report of the pod itself counts more. A store without such a statement is not drained. The pod's name proves nothing.
+ * Decides whether a StatefulSet can be scaled down. Every pod to be removed needs a PVC that is labelled as drained,
+ * and a live report from the pod overrides the label. A member's store without such evidence is treated as holding
+ * data, whatever the pod's name.
  */
 public final class PodRemoval {
-    /** The answer. */
     public sealed interface Verdict {}
 
-    /** The stores of those pods hold no data. */
+    /** The stores of the pods to be removed hold no data. */
     public record Allowed() implements Verdict {}
 
-    /** Allowed after the claims are marked as drained. */
+    /** Allowed once these PVCs are labelled as drained. */
     public record FirstMark(List<RingMoves.Mark> marks) implements Verdict {
         public FirstMark {
             marks = List.copyOf(marks);
@@ -36,7 +36,10 @@ public final class PodRemoval {
 
     private PodRemoval() {}
 
-    /** @param from,to replicas of the StatefulSet */
+    /**
+     * @param from the current replica count of the StatefulSet
+     * @param to the target replica count
+     */
     public static Verdict of(Observation world, String statefulSet, int from, int to) {
         List<RingMoves.Mark> marks = new ArrayList<>();
         for (int ordinal = to; ordinal < from; ordinal++) {
@@ -51,11 +54,12 @@ public final class PodRemoval {
             }
             Optional<String> obstacle = obstacle(world, pod);
             if (obstacle.isPresent()) {
-                return new Held(new Wait(
-                        Check.POD_NOT_DRAINED,
-                        "Pod/" + pod,
-                        pod + " is to go, but " + obstacle.get(),
-                        "the pod runs and reports that it holds nothing; or raise spec.replicas, and it stays"));
+                return new Held(
+                        new Wait(
+                                Check.POD_NOT_DRAINED,
+                                "Pod/" + pod,
+                                pod + " cannot be removed: " + obstacle.get(),
+                                "keep the pod running until it reports that it is drained, or increase spec.replicas to keep it"));
             }
             unmarked(world, pod).ifPresent(marks::add);
         }
@@ -67,15 +71,15 @@ public final class PodRemoval {
                 .flatMap(ring -> ring.members().stream())
                 .anyMatch(each -> each.getName().equals(name));
         if (member) {
-            return Optional.of("the ring names it");
+            return Optional.of("it is still a ring member");
         }
         Optional<NodeReport> heard = world.pod(name).flatMap(PodView::report);
         return heard.isPresent() ? obstacle(world, heard.get()) : silent(world, name);
     }
 
     /**
-     * The epoch of the report is not compared: the store is in no ring since the one in force, so nothing was given to it since.
-     * When it left the ring the epoch was compared.
+     * The report's epoch needs no check. It was checked when the store left the ring, and the store has received no
+     * data since.
      */
     private static Optional<String> obstacle(Observation world, NodeReport told) {
         if (!told.hasStore()) {
@@ -88,11 +92,11 @@ public final class PodRemoval {
             return Optional.empty();
         }
         if (world.ring().map(Ring::clusterId).filter(told.clusterId()::equals).isEmpty()) {
-            return Optional.of("whose data it holds is not known");
+            return Optional.of("its data belongs to an unknown cluster");
         }
         Optional<DrainProof> drain = told.moves().drain();
         if (drain.isEmpty()) {
-            return Optional.of("it has not said what it holds");
+            return Optional.of("it has not reported whether it is drained");
         }
         boolean nothing = drain.get().ownedPartitions() == 0
                 && drain.get().heldRecords() == 0
@@ -104,17 +108,17 @@ public final class PodRemoval {
                         + drain.get().hints() + " hints");
     }
 
-    /** The pod does not report, so its claim decides. A claim that never belonged to a cluster holds no data of any. */
+    /** Decides from the PVC for a pod that does not report. A PVC without a cluster ID holds no cluster data. */
     private static Optional<String> silent(Observation world, String pod) {
         if (world.ring().isEmpty() && hasHistory(world)) {
-            return Optional.of("it is not heard, and the ring is not known");
+            return Optional.of("it is unreachable and the ring is unknown");
         }
         Optional<PersistentVolumeClaim> claim = Claims.ofPod(world, pod);
         boolean needed = claim.filter(each ->
                         Claims.clusterId(each) != null && Claims.drained(each).isEmpty())
                 .isPresent();
         return needed
-                ? Optional.of("it is not heard, and its volume belongs to the cluster and was not drained")
+                ? Optional.of("it is unreachable, and its volume belongs to the cluster and was not drained")
                 : Optional.empty();
     }
 

@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Offers a forced recovery in the status when one is needed, and evaluates the annotation that confirms it (ADR 29).
  *
- * <p>A confirmation that does not match the cluster's state is overwritten with the reason. Left as it is, it could match after a later
- * failure and start a recovery that no person has seen.
+ * <p>A confirmation that does not match the cluster's state is overwritten with the reason. Otherwise it could match
+ * after a later failure and start a recovery that no administrator has reviewed.
  */
 public final class RecoveryRequest {
     private static final String REFUSED = "refused: ";
@@ -27,7 +27,7 @@ public final class RecoveryRequest {
     /** The operator's next action. */
     public sealed interface Decision {}
 
-    /** There is no new confirmation, or it is waiting. */
+    /** There is no new confirmation, or it cannot be applied yet. */
     public record None() implements Decision {}
 
     /** @param summary the survivors, the excluded members and the affected partitions */
@@ -50,7 +50,7 @@ public final class RecoveryRequest {
         this.waits = waits;
     }
 
-    /** @param required whether the Available condition asks for a recovery */
+    /** @param required whether the Available condition reports RecoveryRequired */
     public static Decision decide(Observation world, Ring ring, BooleanSupplier required, List<Wait> waits) {
         RecoveryRequest request = new RecoveryRequest(world, ring, required, waits);
         Map<String, String> annotations = world.cluster().getMetadata().getAnnotations();
@@ -62,7 +62,7 @@ public final class RecoveryRequest {
         return decision;
     }
 
-    /** The end of a remedy, for waits that a permanent loss makes endless. */
+    /** Returns a remedy suffix for waits that never end after a permanent loss. */
     public static String hint(Observation world) {
         return "if a majority of the members or of a partition's replicas is permanently lost: " + command(world);
     }
@@ -106,7 +106,7 @@ public final class RecoveryRequest {
         }
         Confirmation confirmation = parsed.get();
         if (confirmation.epoch() > 0 && confirmation.epoch() + 1 == ring.recoveryEpoch()) {
-            return new None(); // applied
+            return new None(); // already applied
         }
         if (confirmation.epoch() != ring.epoch()) {
             return refuse(value, "the current ring epoch is " + ring.epoch());
@@ -153,7 +153,9 @@ public final class RecoveryRequest {
         };
     }
 
-    /** An operator that has just started needs a moment to hear the members. Any other doubt ends the confirmation. */
+    /**
+     * Holds the confirmation while a newly started operator connects to the members. Any other uncertainty rejects it.
+     */
     private Decision whileUndecided(String value) {
         String names = RecoveryText.names(losses.undecided());
         boolean connecting = losses.undecided().stream()
@@ -167,7 +169,7 @@ public final class RecoveryRequest {
         }
         warn(
                 Check.RECOVERY_HELD,
-                "the operator has just started to watch these members and has not heard from them: " + names,
+                "the operator has just started watching these members and has no report from them yet: " + names,
                 "wait for spec.healing.downAfter, or cancel the recovery: " + removal());
         return new None();
     }

@@ -10,7 +10,7 @@ import io.kvcluster.ring.change.Reports;
 import io.kvcluster.ring.change.Wanted;
 import java.util.List;
 
-/** Calculates how much has to move until the ring is as the spec wants it. */
+/** Calculates the data that still has to move until the ring matches the spec. */
 final class RemainingMoves {
     private RemainingMoves() {}
 
@@ -77,6 +77,7 @@ final class RemainingMoves {
         return ring.members().stream().map(Member::getState).anyMatch(state::equals);
     }
 
+    /** <b>Must</b> keep its format: the text is stored in the status and compared to identify the running operation. */
     static String goal(Observation world) {
         return world.shape().members() + " members, " + world.spec().replicationFactor() + " copies, quorums "
                 + world.spec().readQuorum() + "/" + world.spec().writeQuorum()

@@ -21,20 +21,23 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Stores that are given up: their disk is known to be gone, or their member is down for too long ({@link DownMembers}). The claim
- * tells that a disk is gone: the claim of a member carries the cluster's id. When a pod of a member's name has another store on a
- * claim without that id, the pod has a new volume and the old volume went with its claim. Another store on the same claim proves
- * nothing: a human has to confirm the loss.
+ * Selects the members to replace: those whose disk is known to be lost, and those that have been down too long ({@link
+ * DownMembers}).
  *
- * <p>At most a tenth of the members an hour is given up, and at least one: a bad storage class would give every pod a new store at
- * once. The times are an annotation of the ring's ConfigMap, written with the ring that gives a store up.
+ * <p>A member's PVC carries the cluster ID. If the member's pod has a different store on a PVC without that ID, the old
+ * PVC and its volume were deleted. A different store on the same PVC proves nothing, so an administrator must confirm
+ * that loss.
+ *
+ * <p>At most 10% of the members, but at least one, are replaced per hour, because a faulty StorageClass could give
+ * every pod an empty store simultaneously. Replacement times are kept in an annotation on the ring ConfigMap and
+ * written atomically with the ring.
  */
 public final class ReplacedStores {
     private static final Duration WINDOW = Duration.ofHours(1);
 
     private ReplacedStores() {}
 
-    /** By store id, and whether the disk is known to be gone. */
+    /** Returns the store IDs to replace, each mapped to whether its disk is known to be lost. */
     static Map<String, Boolean> of(Observation world, Ring ring, List<Wait> waits) {
         Map<String, Boolean> gone = new TreeMap<>();
         int budget = Math.max(1, ring.members().size() / 10)
@@ -95,7 +98,7 @@ public final class ReplacedStores {
         return ring.members().stream().anyMatch(member -> ring.isExcluded(member.getStoreId()));
     }
 
-    /** No store is given up, and none is to be. */
+    /** Returns whether no replacement is in progress or due. */
     static boolean isNobody(Observation world, Ring ring) {
         return ring.members().stream()
                 .noneMatch(member -> member.getState() == MemberState.REPLACED
@@ -104,7 +107,7 @@ public final class ReplacedStores {
                         || isSaidByHuman(world, member));
     }
 
-    /** Its pod runs with another store on another claim. */
+    /** Returns whether the member's pod runs with a different store on a new PVC. */
     public static boolean isReplaceable(Observation world, Member member) {
         return member.getState() != MemberState.REPLACED && isOnOtherClaim(world, member);
     }
@@ -116,7 +119,10 @@ public final class ReplacedStores {
                         .isPresent();
     }
 
-    /** A human named the store in an annotation. It does not count for a store that reports, or may be about to. */
+    /**
+     * Returns whether an administrator named the store in the replace-store annotation. The annotation is ignored if
+     * the store reports or its liveness is still unknown.
+     */
     private static boolean isSaidByHuman(Observation world, Member member) {
         Map<String, String> annotations = world.cluster().getMetadata().getAnnotations();
         return annotations != null
@@ -130,14 +136,14 @@ public final class ReplacedStores {
                 Check.REPLACEMENTS_LIMITED,
                 "Pod/" + member.getName(),
                 member.getName()
-                        + (otherDisk ? " has a new volume" : " is down for longer than spec.healing.replaceAfter")
-                        + ", but the hourly limit of member replacements is reached",
+                        + (otherDisk ? " has a new volume" : " has been down for longer than spec.healing.replaceAfter")
+                        + ", but its replacement is delayed because the hourly limit (10% of members, at least one) has been reached",
                 "wait until an hour after the last replacement, or replace this store now: kubectl annotate --overwrite kvc "
                         + world.key().name() + " -n " + world.key().namespace() + " "
                         + Labels.REPLACE_STORE + "=" + member.getStoreId());
     }
 
-    /** The annotation for a ring that gives stores up; empty when this ring gives up none. */
+    /** Returns the updated replacement-times annotation, or empty if the next ring starts no replacement. */
     public static Optional<String> times(Observation world, Ring next) {
         long more = next.members().stream()
                 .filter(member -> member.getState() == MemberState.REPLACED && !wasGivenUp(world, member))
@@ -160,7 +166,7 @@ public final class ReplacedStores {
                 .isPresent();
     }
 
-    /** A time that cannot be read counts as recent. */
+    /** Returns the replacement times within the last hour. An unparsable time counts as recent. */
     private static List<String> recent(Optional<ConfigMap> map, Instant now) {
         String text = map.map(each -> each.getMetadata().getAnnotations())
                 .map(annotations -> annotations.get(Labels.GIVEN_UP))

@@ -22,21 +22,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes the next ring for other members, copies or quorums with {@link RingMachine}, from the reports of the stores (ADR 19). All
- * progress is in the ring.
+ * Computes the next ring of a change to members, replication factor or quorums by running {@link RingMachine} on the
+ * stores' reports (ADR 19). All progress is stored in the ring.
  *
- * <p>A member leaves the ring last of all, when nothing else is left to do: its report that it holds nothing is then about the ring
- * in which every partition has arrived. Before that, the report is written on the member's claim ({@link Mark}), so that it
- * outlives a crash of pod or operator.
+ * <p>Removing a member is always the last step, so its drain report refers to a ring in which all moves are complete.
+ * The report is first recorded on the member's PVC ({@link Mark}) so that it survives a pod or operator crash.
  */
 public final class RingMoves {
     private static final int SENTENCES = 3;
 
     /**
-     * The result.
-     *
-     * @param next the next ring, if there is one to write now
-     * @param marks claims to be marked before the ring that waits for them can be made
+     * @param next the ring to write now, if any
+     * @param marks PVCs that must be labelled as drained before their members can be removed
      */
     public record Decision(Optional<Next> next, List<Mark> marks, List<Wait> waits, MoveProgress progress) {
         public Decision {
@@ -46,14 +43,14 @@ public final class RingMoves {
     }
 
     /**
-     * A ring to be written.
+     * A ring to write.
      *
-     * @param change a sentence for people
-     * @param routine it only moves partitions, one step of many
+     * @param change human-readable summary
+     * @param routine whether it only advances partition moves
      */
     public record Next(Ring ring, String change, boolean routine) {}
 
-    /** A claim that is to carry the id of its drained store. */
+    /** A PVC to label with the ID of its drained store. */
     public record Mark(String claim, String uid, String storeId) {}
 
     private final Observation world;
@@ -94,15 +91,15 @@ public final class RingMoves {
     }
 
     /**
-     * An operation goes on until the placement has nothing left to do, also when its cause was taken back half-way. A settled
-     * cluster stays as it is, whatever placement would make of it today.
+     * An operation continues until the placement is balanced, even if the spec was reverted partway. A settled cluster
+     * is never rebalanced merely because the placement algorithm would now choose differently.
      */
     private boolean isUnderWay() {
         KvClusterStatus status = world.cluster().getStatus();
         return status != null && status.operation() != null;
     }
 
-    /** First the steps that are possible while the leaving members are still in the ring, then those without them. */
+    /** Tries the steps that keep leaving members in the ring first, and only then their removal. */
     private RingMachine.Next made(DesiredMembers desired, Reports reports) {
         Wanted wanted = desired.wanted();
         RingMachine.Next made = RingMachine.next(ring, wanted, reports, Pace.defaults());
@@ -111,10 +108,7 @@ public final class RingMoves {
                 : made;
     }
 
-    /**
-     * Drain reports of the stores that leave, from the pods that run them now. A report that is not on the claim yet is written
-     * there first.
-     */
+    /** Returns the drain reports of leaving members. A complete drain is withheld until it is recorded on the PVC. */
     private List<DrainProof> proofs(Wanted wanted) {
         List<DrainProof> proofs = new ArrayList<>();
         for (Member member : ring.members()) {
@@ -151,7 +145,7 @@ public final class RingMoves {
                 waits.add(new Wait(
                         Check.NO_NEXT_RING,
                         cluster(),
-                        "the members and the spec make no ring: " + String.join("; ", problems),
+                        "cannot build a valid ring from the members and the spec: " + String.join("; ", problems),
                         "correct the spec"));
                 yield Optional.empty();
             }
@@ -174,9 +168,9 @@ public final class RingMoves {
     }
 
     /**
-     * A member that does not know moves would write to old replicas alone. So no move begins before each member is known to
-     * follow moves, silent members included, and none goes on when a serving member does not say so. Members that are given up are
-     * not asked, nor are stores that went with their claim: they never write again.
+     * Returns a wait if a member may not support moves, because it would write to the source replicas only. No move
+     * starts until every member, reachable or not, is known to support moves, and none continues if a serving member
+     * does not. Replaced members and stores whose PVC was deleted are exempt because they never write again.
      */
     private Optional<Wait> somebodyDoesNotFollow(Ring next) {
         boolean begun = moves(ring);
@@ -190,7 +184,7 @@ public final class RingMoves {
                 .map(member -> doesNotFollow(member.getName()));
     }
 
-    /** Partitions move to a new member next. */
+    /** Returns whether the next ring adds a member, which implies moves. */
     private boolean somebodyJoins(Ring next) {
         return next.members().stream()
                 .anyMatch(member -> ring.member(member.getStoreId()).isEmpty());
@@ -205,14 +199,13 @@ public final class RingMoves {
                 Check.MOVES_NOT_FOLLOWED,
                 "Pod/" + pod,
                 pod
-                        + " has not said that it follows moves of partitions: it was not heard yet, or runs a version that does not know"
-                        + " them",
-                "the pod serves, with a version that moves partitions");
+                        + " has not reported support for partition moves: it is unreachable or runs a release without that support",
+                "make sure that the pod is serving and that spec.image is a release that supports partition moves");
     }
 
     /**
-     * Reports obstacles of single members and of the placement. The progress reports those of partitions, and of members that still
-     * give partitions away.
+     * Adds waits for members and for the placement. Waits of partitions, and of members that are still draining, appear
+     * in the progress instead.
      */
     private void tell(List<RingMachine.Wait> why) {
         for (RingMachine.Wait wait : why) {
@@ -240,7 +233,7 @@ public final class RingMoves {
         return new Wait(
                 Check.MEMBER_HELD,
                 "Pod/" + pod,
-                pod + " " + why + (heard ? "" : "; " + pod + " is not heard"),
+                pod + " " + why + (heard ? "" : "; " + pod + " is unreachable"),
                 "restore the missing members, or revert the spec to cancel the change; " + RecoveryRequest.hint(world));
     }
 
@@ -251,7 +244,7 @@ public final class RingMoves {
                         && !ring.partitionsOf(member.getStoreId()).isEmpty());
     }
 
-    /** The obstacle of a move under way; else that of the first move to begin. */
+    /** Returns the condition that blocks a running move or, failing that, the first pending one. */
     private String waitingFor(RingMachine.Next made) {
         if (!(made instanceof RingMachine.Waiting(List<RingMachine.Wait> why))) {
             return firstOf(waits);
@@ -270,7 +263,7 @@ public final class RingMoves {
         return waits.stream().findFirst().map(Wait::why).orElse("");
     }
 
-    /** Claims whose mark is out of date: their store is a member again, or is to stay one. */
+    /** Returns the PVCs that are labelled as drained although their member is not leaving. */
     public static List<Mark> staleMarks(Observation world, Ring ring) {
         return ring.members().stream()
                 .filter(member -> member.getState() != MemberState.LEAVING)

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The reports of the stores, in the form of the ring machine. A store without a report is absent, which means unknown. The last
- * report of a store that fell silent stays, as that of a store that is not live: the store never takes back that it adopted a ring
- * or completed a copy. Heartbeats alone decide whether a store is live.
+ * Converts node reports into input for the ring state machine. A store without a report is omitted, which means
+ * unknown. An unreachable store keeps its last report, marked as not live, because adopting a ring and completing a
+ * copy are irreversible. Only heartbeats determine liveness.
  */
 final class StoreReports {
-    /** A node that does not serve has not checked its partitions yet, so it counts as a node with a doubtful one. */
+    /** A node that is not serving has not verified its partitions, so it counts as having one suspect partition. */
     private static final int NOT_KNOWN_TO_BE_SOUND = 1;
 
     private StoreReports() {}
@@ -34,7 +34,7 @@ final class StoreReports {
         return new Reports(reports);
     }
 
-    /** Two pods with the same store: their reports cannot be told apart, so nothing is decided by them. */
+    /** Returns a wait if two pods have the same store ID. Their reports are ambiguous, so no decision may use them. */
     static Optional<Wait> twins(Observation world) {
         Map<String, String> podByStore = new HashMap<>();
         for (Map.Entry<String, PodView> pod : new TreeMap<>(world.pods()).entrySet()) {
@@ -46,13 +46,13 @@ final class StoreReports {
                         "Pod/" + pod.getKey(),
                         pod.getKey() + " and " + twin + " have the same store " + store.orElse("")
                                 + ": one volume is a copy of the other",
-                        "delete one of the two claims and its pod"));
+                        "identify the cloned volume and delete its PVC and pod; this deletes the data on that volume"));
             }
         }
         return Optional.empty();
     }
 
-    /** The last report, also of a node that is silent by now; never of a pod that is being deleted. */
+    /** Returns the last report, even if the node is now unreachable. Empty for a terminating pod. */
     static Optional<NodeReport> last(PodView pod) {
         return pod.isLeaving()
                 ? Optional.empty()

@@ -1,14 +1,14 @@
 /**
- * Changes of the ring, from its present state to the spec (ADR 19, 22). Pure.
- *
+ * Plans the ring changes that lead from the current ring to the spec (ADR 19, 22). All classes are free of I/O.
  * <ol>
- *   <li>{@link io.kvcluster.operator.moves.DesiredMembers}: the members and copies that the ring is to have. They are read from the
- *       spec in each pass, so a spec that is set back needs no special treatment.
- *   <li>{@link io.kvcluster.operator.moves.StoreReports}: the reports of the stores. A missing report never permits anything.
- *   <li>{@link io.kvcluster.operator.moves.RingMoves}: runs the machine of module {@code ring} on both, and gives the next ring, or
- *       the obstacles, and the progress.
- *   <li>{@link io.kvcluster.operator.moves.PodRemoval}: a pod goes when the ring does not name its store any more and the store
- *       reported that it holds nothing. The pod's claim carries that report, so that it outlives pod and operator.
+ * <li>{@link io.kvcluster.operator.moves.DesiredMembers} derives the target members and replication factor from the
+ * spec in every reconciliation, so reverting the spec needs no special handling.
+ * <li>{@link io.kvcluster.operator.moves.StoreReports} collects the stores' reports. A missing report never allows an
+ * action.
+ * <li>{@link io.kvcluster.operator.moves.RingMoves} feeds both to the state machine in module {@code ring}, and returns
+ * the next ring or the waits, and the progress.
+ * <li>{@link io.kvcluster.operator.moves.PodRemoval} allows a pod's removal once its store has left the ring and
+ * reported that it is drained. A PVC label records that report, so it survives pod and operator restarts.
  * </ol>
  */
 @NullMarked

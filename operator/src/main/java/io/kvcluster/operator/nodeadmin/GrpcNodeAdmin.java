@@ -33,7 +33,7 @@ public final class GrpcNodeAdmin implements NodeAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcNodeAdmin.class);
     private static final int MAX_MESSAGE_BYTES = 8 * 1024 * 1024;
     private static final long TICK_MILLIS = 100;
-    /** A machine that is gone does not refuse, it swallows: the next try must come soon. */
+    /** Short, because a dead machine drops connection attempts instead of refusing them. */
     private static final int CONNECT_TIMEOUT_MILLIS = 1500;
 
     private static final long FETCH_DEADLINE_SECONDS = 2;
@@ -60,7 +60,7 @@ public final class GrpcNodeAdmin implements NodeAdmin {
             try {
                 timer.execute(task);
             } catch (RejectedExecutionException _) {
-                // Closed: the last messages of streams that end are dropped.
+                // Already closed: drop the final messages of terminating streams.
             }
         };
         timer.scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -136,7 +136,7 @@ public final class GrpcNodeAdmin implements NodeAdmin {
     public PushOutcome push(ClusterKey cluster, NodeTarget node, Publication publication) {
         NodeWatch watch = watches.getOrDefault(cluster, Map.of()).get(node);
         if (watch == null) {
-            return new PushOutcome.Failed("the pod is not watched any more");
+            return new PushOutcome.Failed("the pod is no longer watched");
         }
         try {
             PushOutcome outcome = Wire.outcome(NodeAdminServiceGrpc.newBlockingStub(watch.channel())
@@ -161,8 +161,8 @@ public final class GrpcNodeAdmin implements NodeAdmin {
         try {
             watches.values().forEach(nodes -> nodes.values().forEach(NodeWatch::tick));
         } catch (RuntimeException e) {
-            // A timer that throws is never called again, and then every node would be as it was for ever.
-            LOG.error("watching the nodes failed, goes on with the next tick", e);
+            // An exception would cancel the periodic task and freeze every node's state.
+            LOG.error("failed to update the node watches; retrying on the next tick", e);
         }
     }
 

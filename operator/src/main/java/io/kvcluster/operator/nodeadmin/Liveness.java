@@ -1,11 +1,11 @@
 package io.kvcluster.operator.nodeadmin;
 
-/** Whether a node is heard of. */
+/** Whether the operator can reach a node. */
 public enum Liveness {
-    /** Watched for too short a time to say. It permits nothing and starts nothing. */
+    /** The node has not been watched long enough. This state neither allows nor triggers any action. */
     UNKNOWN,
-    /** Its reports arrive. */
+    /** Reports are arriving. */
     UP,
-    /** It refuses connections, or was silent for too long. */
+    /** The node refuses connections or has timed out. */
     DOWN
 }

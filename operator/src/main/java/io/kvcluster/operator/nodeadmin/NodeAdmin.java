@@ -8,31 +8,36 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The operator's line to the storage nodes. Every method may be called from any thread. */
+/** The operator's client for storage nodes. Thread-safe. */
 public interface NodeAdmin extends AutoCloseable {
-    /** Learns of changes that may decide something: liveness, phase, store, ring, peers. Called on the watcher's own thread. */
+    /**
+     * Notified of changes that can affect a plan: liveness, phase, store, ring and peers. Called on the watcher thread.
+     */
     interface Listener {
         void changed(ClusterKey cluster);
     }
 
     void listen(Listener listener);
 
-    /** Keeps a status stream to exactly these nodes of a cluster; returns at once. A node silent for {@code downAfter} is down. */
+    /**
+     * Sets the nodes of a cluster to watch and returns immediately. A node is down after {@code downAfter} without a
+     * report.
+     */
     void watch(ClusterKey cluster, Set<NodeTarget> nodes, Duration downAfter);
 
-    /** Ends all streams of a cluster. */
+    /** Closes all streams of a cluster. */
     void forget(ClusterKey cluster);
 
-    /** The states of the watched nodes, by pod uid. */
+    /** Returns the states of the watched nodes, by pod UID. */
     Map<String, WatchState> states(ClusterKey cluster);
 
-    /** Since when this operator process watches the cluster's nodes without interruption; empty when it does not. */
+    /** Returns when this process started watching the cluster's nodes, or empty if it is not watching them. */
     Optional<Instant> watchedSince(ClusterKey cluster);
 
-    /** The ring that a node uses; empty when it has none or did not answer within the call's deadline. Blocks. */
+    /** Fetches a node's ring. Returns empty if the node has none or the call fails. Blocks. */
     Optional<RingCheck> fetchRing(NodeTarget node);
 
-    /** Gives a node the ring and returns when it is durable there, or it is clear that it is not. Blocks. */
+    /** Sends a ring to a node. Blocks until the node has stored it durably or the call fails. */
     PushOutcome push(ClusterKey cluster, NodeTarget node, Publication publication);
 
     @Override

@@ -10,21 +10,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A node's last report. Rooms that decide something ask the questions below instead of comparing fields, so that each answer has
- * one meaning.
+ * A node's latest status report. Use the predicate methods instead of comparing fields, so that all packages interpret
+ * a report alike.
  *
- * @param storeId 16 hex digits, names the data directory; empty while it is not open yet
- * @param incarnation how often the store was started
+ * @param storeId 16 hex digits that identify the data directory; empty until the store is open
+ * @param incarnation the store's incarnation number
  * @param clusterId empty before the store's first ring
- * @param phaseMessage for people
+ * @param phaseMessage human-readable detail of the phase
  * @param ringEpoch 0 before the first ring
- * @param clockOutOfStep its clock differs too much from the majority's, it coordinates nothing
- * @param leader it leads most of the partitions that it holds
- * @param peers by storeId, whether the node hears of them
- * @param version of the software
- * @param load figures that change all the time and start no pass
- * @param moves the node's part in moves of partitions
- * @param health the partitions that cannot serve; empty before the first ring, and from a release that does not report them
+ * @param clockOutOfStep whether clock skew prevents the node from coordinating requests
+ * @param leader whether the node leads most of its partitions
+ * @param peers whether the node can reach each peer, by store ID
+ * @param version the node's software version
+ * @param load frequently changing values, which do not trigger a reconciliation
+ * @param moves the node's progress in partition moves
+ * @param health the partitions that cannot serve; empty before the first ring and for releases that do not report it
  */
 public record NodeReport(
         String name,
@@ -49,17 +49,17 @@ public record NodeReport(
         peers = Map.copyOf(peers);
     }
 
-    /** Its store is open: without one nothing else is known of it. */
+    /** Returns whether the store is open. The store-related fields are meaningless until then. */
     public boolean hasStore() {
         return !storeId.isEmpty();
     }
 
-    /** The node has the very store that the ring names. */
+    /** Returns whether the node has this member's store. */
     public boolean isOf(Member member) {
         return storeId.equals(member.getStoreId());
     }
 
-    /** The node has another store than the ring names. */
+    /** Returns whether the node has an open store other than this member's. */
     public boolean isOfOtherStoreThan(Member member) {
         return hasStore() && !isOf(member);
     }
@@ -68,27 +68,27 @@ public record NodeReport(
         return phase == Phase.SERVING;
     }
 
-    /** It can be given a ring, and can become a member. */
+    /** Returns whether the node can accept a ring and become a member. */
     public boolean takesRings() {
         return phase == Phase.WAITING_FOR_RING || phase == Phase.SERVING;
     }
 
-    /** It waits for its first ring, or for its next one after it left the ring. */
+    /** Returns whether the node has not joined a ring yet, or has left it. */
     public boolean waitsForRing() {
         return phase == Phase.WAITING_FOR_RING;
     }
 
-    /** A restart would interrupt nothing. */
+    /** Returns whether a restart would interrupt no requests. */
     public boolean servesNothing() {
         return phase == Phase.WAITING_FOR_RING || phase == Phase.RECOVERING || phase == Phase.FAILED;
     }
 
-    /** The store never was a member of any cluster. */
+    /** Returns whether the store has never been a member of any cluster. */
     public boolean isOfNewStore() {
         return clusterId.isEmpty() && ringEpoch == 0 && waitsForRing();
     }
 
-    /** The node gets heartbeats of that member. */
+    /** Returns whether the node receives heartbeats from the member. */
     public boolean hears(Member member) {
         return peers.getOrDefault(member.getStoreId(), false);
     }
@@ -102,7 +102,7 @@ public record NodeReport(
                 && health.map(PartitionHealth::suspect).equals(other.health.map(PartitionHealth::suspect));
     }
 
-    /** The node's present work. */
+    /** The node's lifecycle phase. */
     public enum Phase {
         UNKNOWN,
         RECOVERING,
@@ -112,7 +112,11 @@ public record NodeReport(
         FAILED
     }
 
-    /** Bytes and counts. @param led by partition: the Raft groups that the node leads */
+    /**
+     * Usage statistics.
+     *
+     * @param led the Raft groups that the node leads, by partition
+     */
     public record Load(
             long keys,
             long diskFreeBytes,
@@ -134,11 +138,11 @@ public record NodeReport(
     }
 
     /**
-     * A Raft group that the node leads. Of two nodes that say so, the one with the later term does.
+     * A Raft group that the node leads. If two nodes report the same group, the one with the higher term is the leader.
      *
-     * @param ring epoch in which the group got its present members
-     * @param election its number under that ring
-     * @param lag entries that the slowest member lacks
+     * @param ring the ring epoch in which the group's membership last changed
+     * @param election the election number within that epoch
+     * @param lag replication lag of the slowest follower, in entries
      */
     public record Led(long ring, long election, long lag) {
         public String term() {
@@ -147,13 +151,13 @@ public record NodeReport(
     }
 
     /**
-     * The node's part in moves of partitions.
+     * The node's progress in partition moves.
      *
-     * @param follows the node takes part in moves; a version without them does not set this
-     * @param copies of partitions that the node holds, or is to hold, after their move
-     * @param drain the data that the node still holds, as it counted. Empty before its first ring, while it cannot count, and from
-     *     a version without moves: an unknown amount never counts as drained
-     * @param groups how the Raft groups of the partitions that move stand; empty from a version without groups
+     * @param follows whether the node's release supports moves
+     * @param copies copy progress of the moving partitions for which the node is a target
+     * @param drain the data that the node still holds. Empty before its first ring, while it cannot count, and for
+     *     releases without moves; an unknown amount never counts as drained.
+     * @param groups Raft state of the moving partitions; empty for releases without Raft
      */
     public record Moves(
             boolean follows, List<CopyProof> copies, Optional<DrainProof> drain, Optional<List<GroupReport>> groups) {
@@ -202,7 +206,10 @@ public record NodeReport(
         }
     }
 
-    /** The same report without the figures that change all the time: two reports that are equal here give the same decisions. */
+    /**
+     * Returns this report without its frequently changing values. Only a change in the result triggers a
+     * reconciliation.
+     */
     NodeReport withoutLoad() {
         return new NodeReport(
                 name,

@@ -1,9 +1,9 @@
 package io.kvcluster.operator.nodeadmin;
 
 /**
- * A pod that runs a node. A pod of the same name with another uid is another target: reports of the earlier pod do not count for
+ * Identifies a node's pod. A recreated pod has a new UID and is a different target, so earlier reports do not apply to
  * it.
  *
- * @param address of the pod now, an IP address
+ * @param address the pod's current IP address
  */
 public record NodeTarget(String pod, String uid, String address) {}

@@ -14,16 +14,15 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status stream of one pod. Everything but {@link #state} runs on the watcher's one thread.
+ * Watches the status stream of one pod. All methods except {@link #state} run on the watcher thread.
  *
- * <p>Down is said in two cases: twice in a row no stream could be had (the process is gone and says so by refusing), or nothing
- * arrived for downAfter less a margin for telling it. Dials follow each other after 0.2 s, later 0.4 s, so a node that is back is
- * seen within 2 s.
+ * <p>A node is down after two consecutive stream failures, or after no report for downAfter minus {@link #TELLING}.
+ * Reconnection waits 0.2 s and then 0.4 s per attempt, so a recovered node is detected within 2 s.
  */
 final class NodeWatch {
     static final Duration FIRST_REDIAL = Duration.ofMillis(200);
     static final Duration REDIAL = Duration.ofMillis(400);
-    /** For the way from the decision to the status of the KvCluster. */
+    /** Time allowed for a liveness change to reach the KvCluster status. */
     static final Duration TELLING = Duration.ofMillis(500);
 
     private final ManagedChannel channel;
@@ -33,7 +32,7 @@ final class NodeWatch {
 
     private Duration downAfter;
     private Instant silentSince;
-    /** Of the stream that is open, or else of the next. */
+    /** When the open stream was dialled, or when to dial the next one. */
     private Instant dialAt;
 
     private int failures;
@@ -52,7 +51,7 @@ final class NodeWatch {
         this.state = new WatchState(Liveness.UNKNOWN, now, now, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     WatchState state() {
         return state;
     }
@@ -65,13 +64,13 @@ final class NodeWatch {
         downAfter = duration;
     }
 
-    /** Called several times a second. */
+    /** Called several times per second. */
     void tick() {
         Instant now = clock.instant();
         if (!now.isBefore(silentSince.plus(downAfter).minus(TELLING))) {
             liveness(Liveness.DOWN, now);
             if (stream != null && !now.isBefore(dialAt.plus(downAfter))) {
-                // Open for long, but nothing comes: a half-open connection stays so for ever unless it is given up.
+                // The stream is open but silent. Reconnect, because a half-open connection never recovers.
                 channel.enterIdle();
                 redial(now);
             }
@@ -151,7 +150,7 @@ final class NodeWatch {
         return true;
     }
 
-    /** Hands messages from gRPC's threads to the loop, and ignores those of a stream that was given up. */
+    /** Forwards messages from gRPC threads to the watcher thread, and ignores them once the stream is abandoned. */
     private final class Stream implements ClientResponseObserver<WatchStatusRequest, NodeStatus> {
         private volatile @Nullable ClientCallStreamObserver<WatchStatusRequest> call;
 
@@ -191,7 +190,7 @@ final class NodeWatch {
         private void cancel() {
             ClientCallStreamObserver<WatchStatusRequest> open = call;
             if (open != null) {
-                open.cancel("no report for too long", null);
+                open.cancel("timed out waiting for a status report", null);
             }
         }
     }

@@ -4,18 +4,16 @@ import io.kvcluster.ring.Ring;
 import java.util.Map;
 
 /**
- * A ring as nodes get it, with the present addresses of its members.
+ * A ring to push to nodes, with the current addresses of its members.
  *
- * @param hints address by storeId, of the members that have one
+ * @param hints address by store ID, for members that have one
  */
 public record Publication(Ring ring, Map<String, String> hints) {
     public Publication {
         hints = Map.copyOf(hints);
     }
 
-    /**
-     * Whether a node that has this publication needs nothing of the other: the ring is the same, and all its addresses are known.
-     */
+    /** Returns whether this publication has the same ring as the other and all of its addresses. */
     public boolean covers(Publication other) {
         return ring.hash().equals(other.ring().hash())
                 && hints.entrySet().containsAll(other.hints().entrySet());

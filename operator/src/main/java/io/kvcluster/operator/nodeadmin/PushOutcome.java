@@ -1,13 +1,13 @@
 package io.kvcluster.operator.nodeadmin;
 
-/** How a node took a ring. */
+/** The result of pushing a ring to a node. */
 public sealed interface PushOutcome {
-    /** It is durable there. */
+    /** The node stored the ring durably. */
     record Acknowledged(long epoch) implements PushOutcome {}
 
-    /** It was not taken, and sending the same again will not help. */
+    /** The node rejected the ring. Retrying will not help. */
     record Refused(String verdict, String why) implements PushOutcome {}
 
-    /** Not reached, or not ready: again later. */
+    /** The node was unreachable or not ready. Retry later. */
     record Failed(String why) implements PushOutcome {}
 }

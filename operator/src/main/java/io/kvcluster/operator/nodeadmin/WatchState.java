@@ -4,13 +4,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A pod's node as the operator knows it.
+ * The operator's view of one node.
  *
- * @param since when liveness got its value
- * @param steadySince when the node last became reachable, or changed its ring, its reachable peers or its suspect partitions
+ * @param since when the liveness last changed
+ * @param steadySince when the node last became reachable, or changed its ring, its reachable peers or its suspect
+ *     partitions
  * @param heardAt when the last report arrived
- * @param report the last one, also of a node that is silent by now
- * @param acknowledged the last ring that the node acknowledged to this operator process: it is durable there, and in use
+ * @param report the last report, kept while the node is down
+ * @param acknowledged the last ring that the node acknowledged to this process; it is durable and in use there
  */
 public record WatchState(
         Liveness liveness,

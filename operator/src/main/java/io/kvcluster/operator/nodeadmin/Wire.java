@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /** Translates between the admin protocol and the operator's records. No other class interprets a NodeStatus. */
 final class Wire {
-    /** Of the nodes among themselves. */
+    /** The first peer protocol version with Raft support. */
     private static final int PROTOCOL_WITH_GROUPS = 5;
 
     private Wire() {}
@@ -104,7 +104,7 @@ final class Wire {
     }
 
     /**
-     * All numbers of a drain status may be 0 because the node sent none. Only the presence of the message says that the node
+     * All fields of a drain status can legitimately be 0, so only the presence of the message shows that the node has
      * counted.
      */
     private static Optional<DrainProof> drain(NodeStatus status) {

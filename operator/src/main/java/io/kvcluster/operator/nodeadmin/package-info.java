@@ -1,7 +1,9 @@
 /**
- * The operator's connections to the storage nodes. {@link io.kvcluster.operator.nodeadmin.NodeAdmin} keeps a status stream to each
- * pod and delivers rings. {@link io.kvcluster.operator.nodeadmin.NodeReport} is a node's status as all other rooms see it, {@link
- * io.kvcluster.operator.nodeadmin.Liveness} tells whether reports arrive. The only room that knows gRPC and the admin protocol.
+ * The operator's client for storage nodes, and the only package that uses gRPC and the admin protocol.
+ *
+ * <p>{@link io.kvcluster.operator.nodeadmin.NodeAdmin} keeps a status stream to each pod and pushes rings. Other
+ * packages see a node through {@link io.kvcluster.operator.nodeadmin.NodeReport} and {@link
+ * io.kvcluster.operator.nodeadmin.Liveness}. One thread owns all streams and publishes immutable states.
  */
 @NullMarked
 package io.kvcluster.operator.nodeadmin;

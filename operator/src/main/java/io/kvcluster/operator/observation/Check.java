@@ -3,8 +3,8 @@ package io.kvcluster.operator.observation;
 import java.util.Locale;
 
 /**
- * The reasons for which the operator waits or warns, each with its effect on the cluster's conditions. Users see the names in
- * CamelCase: in {@code status.blockedBy}, in events and in docs/operator.md.
+ * The reasons for which the operator waits or warns, each with its effect on the cluster's conditions. The CamelCase
+ * names are released: they appear in {@code status.blockedBy}, in events and in docs/reference/status.md.
  */
 public enum Check {
     CHANGE_HELD(Effect.WARNING),
@@ -49,7 +49,7 @@ public enum Check {
     RING_REFUSED(Effect.DEGRADED),
     RING_UNKNOWN,
     RING_UNREADABLE,
-    /** The API server refused a step; the name is that of the step, with Failed behind it. */
+    /** The API server rejected a step. Reported as the step's name followed by "Failed". */
     STEP_FAILED,
     STOPPED(Effect.NONE),
     STORE_LOST(Effect.DEGRADED),
@@ -62,15 +62,15 @@ public enum Check {
     WRONG_ZONE(Effect.WARNING),
     ZONE_UNKNOWN(Effect.WARNING);
 
-    /** The condition that a wait makes True. */
+    /** The condition that a wait sets to True. */
     public enum Effect {
-        /** The cluster is on its way to its spec and goes on when the wait ends. */
+        /** The cluster resumes converging on its spec when the wait ends. */
         PROGRESSING,
-        /** Copies are missing or doubtful. */
+        /** Replicas are missing or suspect. */
         DEGRADED,
-        /** The wait stays until somebody acts, and holds up nothing else. */
+        /** The wait needs user action but blocks nothing else. */
         WARNING,
-        /** The spec asks for this state; it holds up nothing either. */
+        /** The spec requests this state. No condition is affected. */
         NONE
     }
 
@@ -90,7 +90,7 @@ public enum Check {
         return effect;
     }
 
-    /** In CamelCase. */
+    /** Returns the CamelCase name. */
     public String text() {
         return text;
     }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The spec that the operator follows.
+ * The spec that the operator acts on.
  *
- * @param spec the applied one if it is valid, else the last valid one; empty when there never was a valid one
- * @param problems of the applied one, as sentences; empty when it is valid
+ * @param spec the applied spec if it is valid, otherwise the last valid one; empty if none was ever valid
+ * @param problems validation errors of the applied spec
  */
 public record EffectiveSpec(Optional<KvClusterSpec> spec, List<String> problems) {
     public EffectiveSpec {

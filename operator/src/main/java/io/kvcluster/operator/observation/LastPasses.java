@@ -7,16 +7,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The last observation and status of each cluster, for the console. The reconciler alone writes them; no decision reads them. */
+/**
+ * Holds the latest observation and status of each cluster for the console. Only the reconciler writes here, and
+ * planning never reads it.
+ */
 public final class LastPasses {
     private final Map<ClusterKey, LastPass> latest = new ConcurrentHashMap<>();
 
     /**
-     * The result of a pass.
+     * The result of a reconciliation.
      *
-     * @param world absent for a cluster whose spec never was valid: nothing is observed then
-     * @param status of this pass; before its end that of the pass before
-     * @param at when the pass began
+     * @param world empty if the spec has never been valid
+     * @param status the resulting status, or the previous one while the reconciliation is running
+     * @param at when the reconciliation started
      */
     public record LastPass(Optional<Observation> world, Optional<KvClusterStatus> status, Instant at) {}
 
@@ -31,9 +34,9 @@ public final class LastPasses {
     }
 
     /**
-     * The status at the end of a pass.
+     * Records the status at the end of a reconciliation.
      *
-     * @param at when the pass began
+     * @param at when the reconciliation started
      */
     public void reported(ClusterKey cluster, KvClusterStatus status, Instant at) {
         latest.compute(
@@ -46,7 +49,7 @@ public final class LastPasses {
         latest.remove(cluster);
     }
 
-    /** By cluster; a copy. */
+    /** Returns a snapshot, by cluster. */
     public Map<ClusterKey, LastPass> latest() {
         return Map.copyOf(latest);
     }

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Asks the API server, and keeps the answers for some minutes, refusals included: they hardly ever change. */
+/**
+ * Queries the API server. Namespace and Node lookups, including failed ones, are cached for 5 minutes because they
+ * rarely change.
+ */
 public final class LiveSite implements Site {
     private static final String USER_RANGE = "openshift.io/sa.scc.uid-range";
     private static final Duration REMEMBERED = Duration.ofMinutes(5);
@@ -25,7 +28,7 @@ public final class LiveSite implements Site {
 
     private record Known(Map<String, String> texts, Instant until) {}
 
-    /** @param readsNodes false where the operator has no right outside of its namespaces */
+    /** @param readsNodes false if the operator has no cluster-scoped permissions */
     public LiveSite(KubernetesClient client, boolean readsNodes, InstantSource clock) {
         this.client = client;
         this.readsNodes = readsNodes;
@@ -54,7 +57,7 @@ public final class LiveSite implements Site {
                 : Optional.empty();
     }
 
-    /** The newest event counts: a pod that was made after a refusal ends it. */
+    /** Only the newest event counts, so a later successful pod creation clears the failure. */
     @Override
     public Optional<String> refusal(StatefulSet set) {
         try {

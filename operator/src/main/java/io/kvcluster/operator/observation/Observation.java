@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A cluster's objects and its nodes' reports at one moment.
+ * An immutable snapshot of a cluster's Kubernetes objects and node reports.
  *
- * @param spec the spec that is followed; without one there is no observation
- * @param ringMap absent when there is no ConfigMap
- * @param memberRing the newest ring that a member uses, read only when it is newer than the ConfigMap's
- * @param plain Services, accounts, budget, policy
- * @param pods by name
- * @param watchedSince since when this operator process watches the nodes
+ * @param spec the effective spec
+ * @param ringMap the ring ConfigMap, if it exists
+ * @param memberRing the newest ring that a member uses; fetched only if it is newer than the ConfigMap's
+ * @param plain the Services, ServiceAccount, PodDisruptionBudget and NetworkPolicy
+ * @param pods storage pods by name
+ * @param watchedSince when this process started watching the nodes
  */
 public record Observation(
         KvCluster cluster,
@@ -49,7 +49,7 @@ public record Observation(
         claims = List.copyOf(claims);
     }
 
-    /** The same cluster as if another spec were applied, to see its effects beforehand. */
+    /** Returns this observation with a hypothetical spec, for previews. */
     public Observation withSpec(KvClusterSpec other) {
         return new Observation(
                 cluster,
@@ -72,7 +72,7 @@ public record Observation(
         return ClusterKey.of(cluster);
     }
 
-    /** The ring in force, as the ConfigMap has it. */
+    /** Returns the current ring from the ConfigMap. */
     public Optional<Ring> ring() {
         return record.written();
     }
@@ -81,7 +81,7 @@ public record Observation(
         return Optional.ofNullable(pods.get(name));
     }
 
-    /** The pod's claim was deleted: claim and data stay only until the pod ends. */
+    /** Returns whether the pod's PVC is terminating, so that its data is lost when the pod stops. */
     public boolean losesVolume(String pod) {
         return claims.stream()
                 .anyMatch(claim -> claim.getMetadata().getName().equals(Names.claim(pod))
@@ -89,8 +89,8 @@ public record Observation(
     }
 
     /**
-     * The pod's volume has grown, but its file system grows only when a pod starts: the driver does not resize a file system in
-     * use. Drivers that do have had {@code patience} for it.
+     * Returns whether a file system resize is pending until the pod restarts. Drivers that resize online get {@code
+     * patience} to do so first.
      */
     public boolean growsAtStart(PodView pod, Duration patience) {
         String made = pod.pod().getMetadata().getCreationTimestamp();
@@ -107,16 +107,18 @@ public record Observation(
                                 && !since.plus(patience).isAfter(now));
     }
 
-    /** A member's report, if the pod of its name is up and still has the member's store. */
+    /** Returns the member's report if its pod is up and still has the member's store. */
     public Optional<NodeReport> report(Member member) {
         return pod(member.getName()).flatMap(PodView::report).filter(report -> report.isOf(member));
     }
 
     /**
-     * The member counts for quorums: it is up with its own store, and serves under the ring in force or the one before. No ring is
-     * written before each reachable member has the one before it, and a member adopts a newer ring before it answers a request
-     * under that ring. So a member that is one epoch behind is about to get the ring; a member that is two behind does not take
-     * rings.
+     * Returns whether the member counts towards quorums: it is up with its own store and serves under the current or
+     * the previous ring.
+     *
+     * <p>A ring is written only after every reachable member has its predecessor, and a member adopts a newer ring
+     * before responding to a request under it. One epoch of lag is therefore transient, while two mean that the member
+     * is not accepting rings.
      */
     public boolean isServing(Member member) {
         long epoch = ring().map(Ring::epoch).orElse(0L);
@@ -124,7 +126,7 @@ public record Observation(
                 && pod(member.getName()).map(PodView::ringEpoch).orElse(0L) >= epoch - 1;
     }
 
-    /** Serving, and says that it uses the ring in force. */
+    /** Returns whether the member serves and has reported the current ring. */
     private boolean isCurrent(Member member) {
         long epoch = ring().map(Ring::epoch).orElse(0L);
         return report(member)
@@ -132,7 +134,7 @@ public record Observation(
                 .isPresent();
     }
 
-    /** The pod of the member's name has another store: its data is not the member's. */
+    /** Returns whether the member's pod has a different store than the ring records. */
     public boolean hasLostStore(Member member) {
         return pod(member.getName())
                 .flatMap(PodView::report)
@@ -141,7 +143,8 @@ public record Observation(
     }
 
     /**
-     * The member serves under the ring in force, and most of the others that do so hear of it: it takes its share of writes again.
+     * Returns whether the member serves under the current ring and a majority of the other such members can reach it,
+     * so that it receives writes again.
      */
     public boolean isCaughtUp(Member member) {
         if (!isCurrent(member)) {

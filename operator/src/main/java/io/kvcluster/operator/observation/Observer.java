@@ -32,9 +32,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes an observation. It changes nothing but the set of watched nodes. */
+/** Builds observations. Its only side effect is to update the set of watched nodes. */
 public final class Observer {
-    /** The kinds that a cluster is made of and that need no more than to be as desired. */
+    /** The kinds that only need to match their desired state and have no special handling. */
     public static final List<Class<? extends HasMetadata>> PLAIN_KINDS =
             List.of(ServiceAccount.class, Service.class, PodDisruptionBudget.class, NetworkPolicy.class);
 
@@ -48,7 +48,7 @@ public final class Observer {
         this.clock = clock;
     }
 
-    /** @param effectiveSpec must have a spec to follow */
+    /** @param effectiveSpec must contain a spec */
     public Observation observe(KvCluster cluster, EffectiveSpec effectiveSpec, ResourceReader resources) {
         KvClusterSpec spec = effectiveSpec.spec().orElseThrow();
         ClusterKey key = ClusterKey.of(cluster);
@@ -81,7 +81,7 @@ public final class Observer {
                 clock.instant());
     }
 
-    /** For a cluster that has its pods and names no zones, the only question is whether the namespace gives user ids. */
+    /** A cluster with all its pods and no zones needs only the lookup of the namespace's user ID range. */
     private Surroundings surroundings(
             ClusterKey key, KvClusterSpec spec, List<StatefulSet> sets, Map<String, PodView> pods) {
         Map<String, String> zones = new HashMap<>();
@@ -120,8 +120,8 @@ public final class Observer {
     }
 
     /**
-     * Fetches the ring from the members that report the largest epoch, if that is larger than the ConfigMap's, one after another
-     * until one gives it. A ring that is older than the member's own report does not count.
+     * If members report a newer epoch than the ConfigMap, tries those with the highest epoch in turn until one returns
+     * a valid ring at least that new.
      */
     private Optional<Ring> newerMemberRing(RingRecord record, Map<String, PodView> views) {
         long known = record.written().map(Ring::epoch).orElse(0L);

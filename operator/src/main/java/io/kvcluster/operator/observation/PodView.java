@@ -30,14 +30,14 @@ public record PodView(Pod pod, Optional<WatchState> state) {
         return Optional.ofNullable(labels == null ? null : labels.get(key));
     }
 
-    /** The node it was given to. */
+    /** Returns the Kubernetes node that the pod is scheduled on. */
     Optional<String> machine() {
         return pod.getSpec() == null
                 ? Optional.empty()
                 : Optional.ofNullable(pod.getSpec().getNodeName());
     }
 
-    /** The time of {@code kubectl rollout restart}, as kubectl writes it into the pod's template; null without one. */
+    /** Returns the annotation set by {@code kubectl rollout restart}, or null. */
     public @Nullable String restartedAt() {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
         return annotations == null ? null : annotations.get(Labels.RESTARTED_AT);
@@ -53,7 +53,7 @@ public record PodView(Pod pod, Optional<WatchState> state) {
         return address().map(ip -> new NodeTarget(name(), uid(), ip));
     }
 
-    /** The pod is being deleted, or has ended: its reports do not count any more. */
+    /** Returns whether the pod is terminating or has exited. Its reports are then ignored. */
     public boolean isLeaving() {
         return pod.getMetadata().getDeletionTimestamp() != null || isOver();
     }
@@ -74,21 +74,21 @@ public record PodView(Pod pod, Optional<WatchState> state) {
         return !isLeaving() && state.map(WatchState::isUp).orElse(false);
     }
 
-    /** The node may be up or down: it has not been watched for long enough. */
+    /** Returns whether the node has not been watched long enough to know its liveness. */
     public boolean isUndecided() {
         return !isLeaving()
                 && address().isPresent()
                 && state.map(known -> known.liveness() == Liveness.UNKNOWN).orElse(true);
     }
 
-    /** The last report of a node that is up. */
+    /** Returns the last report, or empty unless the node is up. */
     public Optional<NodeReport> report() {
         return isUp() ? state.flatMap(WatchState::report) : Optional.empty();
     }
 
     /**
-     * Of the ring that the node uses, as it reported or acknowledged: reports come once a second, rings may follow each other faster.
-     * 0 when it is not up.
+     * Returns the highest reported or acknowledged ring epoch, or 0 unless the node is up. Acknowledgements count
+     * because rings can change faster than the one-second report interval.
      */
     public long ringEpoch() {
         long told = report().map(NodeReport::ringEpoch).orElse(0L);

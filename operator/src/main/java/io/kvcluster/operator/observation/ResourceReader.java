@@ -6,12 +6,12 @@ import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Labels;
 import java.util.List;
 
-/** Reads the objects of one cluster: from caches, which lag, or from the API server. */
+/** Lists the objects of one cluster, either from informer caches, which can lag, or from the API server. */
 @FunctionalInterface
 public interface ResourceReader {
     <T extends HasMetadata> List<T> all(Class<T> kind);
 
-    /** The API server's own answer, for the look before a disruptive step. */
+    /** Returns an uncached reader, for the recheck before a disruptive step. */
     static ResourceReader live(KubernetesClient client, ClusterKey cluster) {
         return new ResourceReader() {
             @Override

@@ -8,14 +8,14 @@ import io.kvcluster.ring.RingJson;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The ring as the ConfigMap has it. */
+/** The state of the ring in the ConfigMap. */
 public sealed interface RingRecord {
-    /** There is no ConfigMap, or no ring in it. */
+    /** The ConfigMap is missing or holds no ring. */
     record None() implements RingRecord {}
 
     record Written(Ring ring) implements RingRecord {}
 
-    /** The text was edited by hand, or damaged. */
+    /** The stored ring is corrupt, was edited manually or belongs to another cluster. */
     record Unreadable(String why) implements RingRecord {}
 
     static RingRecord of(@Nullable ConfigMap map, String cluster) {
@@ -28,7 +28,7 @@ public sealed interface RingRecord {
             case RingCheck.Valid(Ring ring) ->
                 ring.cluster().equals(cluster)
                         ? new Written(ring)
-                        : new Unreadable("the ring is of cluster " + ring.cluster());
+                        : new Unreadable("the ring belongs to cluster " + ring.cluster());
             case RingCheck.Invalid invalid -> new Unreadable(invalid.message());
         };
     }

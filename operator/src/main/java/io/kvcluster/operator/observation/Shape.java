@@ -14,13 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The number of pods in each zone. Before the first ring it follows from the spec. After it there is a pod for each member, because
- * a member leaves the ring before its pod goes; when the spec wants more members than the ring has, their pods come first. Claims
- * that carry a cluster id belong to a ring that the operator has not read yet: their pods are started too, since only they can tell
- * that ring. Claims of drained stores are excepted.
+ * The number of pods that each zone should have.
  *
- * @param podsByZone in the order of the spec; the zone "" without zones
- * @param members that the ring is to have
+ * <p>Before the first ring it follows the spec. Afterwards every member has a pod: pods are added before members join
+ * and removed after members leave. If the ring is unknown, PVCs with a cluster ID also get pods unless they are
+ * drained, because only those pods can supply the ring.
+ *
+ * @param podsByZone pod counts in the spec's zone order; the only key is "" for a cluster without zones
+ * @param members the target number of ring members
  */
 public record Shape(String cluster, Map<String, Integer> podsByZone, int members) {
     public Shape {
@@ -39,8 +40,8 @@ public record Shape(String cluster, Map<String, Integer> podsByZone, int members
         List<PersistentVolumeClaim> kept =
                 claims.stream().filter(Shape::isOfEarlierRing).toList();
         List<String> zones = zones(spec);
-        // An earlier cluster had other zones than the spec names: only its own pods can tell, and new ones would never
-        // be members.
+        // If the PVCs are in zones that the spec does not list, start only their pods: new pods would never become
+        // members.
         if (kept.stream().allMatch(claim -> zones.contains(zone(claim)))) {
             for (int i = 0; i < spec.replicas(); i++) {
                 pods.merge(zones.get(i % zones.size()), 1, Integer::sum);
@@ -60,7 +61,7 @@ public record Shape(String cluster, Map<String, Integer> podsByZone, int members
         return claim.getMetadata().getLabels().getOrDefault(Labels.ZONE, "");
     }
 
-    /** With one pod more in the smallest zone, until there are as many as are wanted. */
+    /** Adds pods to the smallest zone, one at a time, until spec.replicas is reached. */
     private static Shape grown(String cluster, KvClusterSpec spec, Ring ring, Map<String, Integer> pods) {
         if (!pods.keySet().equals(Set.copyOf(zones(spec)))) {
             return new Shape(cluster, pods, staying(ring));
@@ -82,12 +83,12 @@ public record Shape(String cluster, Map<String, Integer> podsByZone, int members
                 .count();
     }
 
-    /** Every pod that there should be. */
+    /** Returns the names of all pods that should exist. */
     public List<String> pods() {
         return List.copyOf(zoneByPod().keySet());
     }
 
-    /** The same with the zone of each. */
+    /** Returns the zone of each pod that should exist. */
     public Map<String, String> zoneByPod() {
         Map<String, String> zones = new LinkedHashMap<>();
         podsByZone.forEach((zone, count) -> {
@@ -102,7 +103,7 @@ public record Shape(String cluster, Map<String, Integer> podsByZone, int members
         return spec.topology() == null ? List.of("") : spec.topology().zones();
     }
 
-    /** Of {@code demo-12}: 12; 0 without one. */
+    /** Returns the ordinal of a pod or PVC name, such as 12 for {@code demo-12}, or 0 if there is none. */
     public static int ordinal(String name) {
         String digits = name.substring(name.lastIndexOf('-') + 1);
         return digits.isEmpty() || digits.length() > 4 || !digits.chars().allMatch(Character::isDigit)

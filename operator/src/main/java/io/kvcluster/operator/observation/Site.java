@@ -3,17 +3,14 @@ package io.kvcluster.operator.observation;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.Optional;
 
-/**
- * Single questions about objects of the Kubernetes cluster that do not belong to a KvCluster. An object that the operator may not
- * read gives no answer.
- */
+/** Looks up Kubernetes objects that a KvCluster does not own. A lookup that is not permitted returns false or empty. */
 public interface Site {
-    /** Whether the namespace has a range of user ids for its pods, as on OpenShift. */
+    /** Returns whether the namespace assigns user IDs to its pods, as on OpenShift. */
     boolean givesUserIds(String namespace);
 
-    /** A label of a machine. */
+    /** Returns a label of a Kubernetes node. */
     Optional<String> label(String node, String key);
 
-    /** Why pods of this StatefulSet could not be made, as Kubernetes said last. */
+    /** Returns the message of the StatefulSet's latest event if that event is a failure to create a pod. */
     Optional<String> refusal(StatefulSet set);
 }

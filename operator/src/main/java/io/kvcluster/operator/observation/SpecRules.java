@@ -25,9 +25,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a spec once more, in Java: an API server with an older CRD must not make the operator act on a spec that the present one
- * refuses. Types are left to the API server. SpecRulesTest holds both to one table of specs. The rules of a pod template are here alone:
- * no schema can say them.
+ * Validates a spec. It repeats the CRD's rules, except for types, so that the operator never acts on an invalid spec
+ * that an older CRD admitted. SpecRulesTest checks both against the same cases. Pod template rules exist only here,
+ * because a schema cannot express them.
  */
 public final class SpecRules {
     private static final Pattern NAME = Pattern.compile("[a-z]([-a-z0-9]*[a-z0-9])?");
@@ -44,14 +44,14 @@ public final class SpecRules {
 
     private SpecRules() {}
 
-    /** The applied spec when it keeps every rule, else the last valid one from the annotation. */
+    /** Returns the applied spec if it is valid, otherwise the last valid one from the annotation. */
     public static EffectiveSpec effectiveSpec(KvCluster cluster) {
         return effectiveSpec(cluster, _ -> List.of());
     }
 
     /**
-     * @param refused problems of a spec by the privileges that it asks for. The last valid spec is checked too: it is an
-     *     annotation, which users of the KvCluster can write
+     * @param refused returns the privilege violations of a spec. It is also applied to the last valid spec, because
+     *     users can edit that annotation.
      */
     public static EffectiveSpec effectiveSpec(KvCluster cluster, Function<KvClusterSpec, List<String>> refused) {
         KvClusterSpec applied = cluster.getSpec();
@@ -65,9 +65,9 @@ public final class SpecRules {
     }
 
     /**
-     * Every broken rule, each naming field, value and rule.
+     * Returns all validation errors, each naming the field, the value and the rule.
      *
-     * @param before the spec that was valid last, to compare immutable fields with
+     * @param before the last valid spec, for checking immutable fields
      */
     public static List<String> problems(String name, @Nullable KvClusterSpec spec, @Nullable KvClusterSpec before) {
         SpecRules rules = new SpecRules();
@@ -77,11 +77,11 @@ public final class SpecRules {
                 "metadata.name is " + name
                         + " but must start with a letter, end with a letter or digit and consist of a-z, 0-9 and -");
         if (spec == null) {
-            rules.problems.add("spec is absent but required");
+            rules.problems.add("spec is required");
             return rules.problems;
         }
         rules.numbers(spec);
-        rules.text("spec.image", spec.image(), IMAGE, 512, "an image's name");
+        rules.text("spec.image", spec.image(), IMAGE, 512, "an image reference");
         rules.topology(spec);
         rules.resolver(spec);
         rules.storage(spec);
@@ -89,7 +89,7 @@ public final class SpecRules {
         rules.timing(spec);
         rules.require(
                 spec.faultInjection() == null || spec.ledByOne(),
-                "spec.faultInjection needs spec.mode SingleLeader: it delays what the leader sends");
+                "spec.faultInjection requires spec.mode SingleLeader, because it delays replication from the leader");
         rules.problems.addAll(Delays.problems(spec));
         rules.problems.addAll(NodeStatefulSet.overlayProblems(spec));
         if (before != null) {
@@ -141,7 +141,7 @@ public final class SpecRules {
         if (topology == null) {
             return;
         }
-        text("spec.topology.key", topology.key(), LABEL_KEY, 253, "the name of a label");
+        text("spec.topology.key", topology.key(), LABEL_KEY, 253, "a label key");
         range("the number of spec.topology.zones", topology.zones().size(), 1, 16);
         require(
                 topology.zones().size() <= spec.replicas(),
@@ -177,7 +177,7 @@ public final class SpecRules {
                 spec.storage().storageClassName(),
                 STORAGE_CLASS,
                 253,
-                "the name of a storage class");
+                "a StorageClass name");
         String size = spec.storage().size();
         if (!SIZE.matcher(size).matches()) {
             problems.add("spec.storage.size is " + size + " but must be a quantity such as 10Gi");

@@ -4,12 +4,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Facts about objects of the Kubernetes cluster that do not belong to the KvCluster. A fact that the operator may not read is
- * absent.
+ * Facts about Kubernetes objects that the KvCluster does not own. Facts that the operator may not read are absent.
  *
- * @param givesUserIds the namespace gives pods their user ids, as on OpenShift
- * @param zones by pod: of the machine it runs on
- * @param refusals by StatefulSet: why its pods cannot be made
+ * @param givesUserIds whether the namespace assigns user IDs to pods, as on OpenShift
+ * @param zones the zone of each pod's Kubernetes node, by pod name
+ * @param refusals pod creation errors, by StatefulSet name
  */
 public record Surroundings(boolean givesUserIds, Map<String, String> zones, Map<String, String> refusals) {
     public Surroundings {
@@ -17,7 +16,7 @@ public record Surroundings(boolean givesUserIds, Map<String, String> zones, Map<
         refusals = Map.copyOf(refusals);
     }
 
-    /** Of the machine, not as the pod is labelled. */
+    /** Returns the zone in which the pod actually runs, which may differ from its assigned zone. */
     public Optional<String> zone(String pod) {
         return Optional.ofNullable(zones.get(pod));
     }

@@ -4,19 +4,19 @@ import io.kvcluster.crd.Blocker;
 import io.kvcluster.operator.observation.Check.Effect;
 
 /**
- * Something that the operator does not do now, or warns of.
+ * A blocked action or a warning, reported in status.blockedBy.
  *
- * @param name of the check, as the status shows it
- * @param object Kind/name, or a field of the spec
- * @param why a sentence
- * @param remedy the event or action that ends the wait
+ * @param name the check name shown in the status
+ * @param object the affected object as Kind/name, or a spec field
+ * @param why the cause
+ * @param remedy the action that resolves it, in the imperative
  */
 public record Wait(Check check, String name, String object, String why, String remedy) {
     public Wait(Check check, String object, String why, String remedy) {
         this(check, check.text(), object, why, remedy);
     }
 
-    /** The API server refused a step. */
+    /** Creates the wait for a step that the API server rejected. */
     public static Wait ofFailedStep(String step, String object, String why, String remedy) {
         return new Wait(Check.STEP_FAILED, step + "Failed", object, why, remedy);
     }
@@ -25,12 +25,12 @@ public record Wait(Check check, String name, String object, String why, String r
         return check.effect() == effect;
     }
 
-    /** Nothing goes on when the wait ends: it is a warning or a state that the spec asks for. */
+    /** Returns whether this is a warning or a requested state, which blocks no work. */
     public boolean holdsNothingUp() {
         return has(Effect.WARNING) || has(Effect.NONE);
     }
 
-    /** Whether an earlier status told of the same check and object. */
+    /** Returns whether an entry of an earlier status has the same check and object. */
     public boolean isToldBy(Blocker earlier) {
         return name.equals(earlier.check()) && object.equals(earlier.object());
     }

@@ -1,7 +1,9 @@
 /**
- * Observations of a cluster. An {@link io.kvcluster.operator.observation.Observation} joins its objects, from informer caches or
- * the API server itself, with the reports of its nodes. Plans and status are functions of it. An object that could not be observed
- * is absent, and its absence never permits anything.
+ * The input to planning and status calculation, and spec validation.
+ *
+ * <p>An {@link io.kvcluster.operator.observation.Observation} is an immutable snapshot of a cluster's Kubernetes
+ * objects, cached or read directly, and of its node reports. Anything that could not be observed is absent, and absence
+ * never allows an action.
  */
 @NullMarked
 package io.kvcluster.operator.observation;

@@ -2,7 +2,7 @@ package io.kvcluster.operator.resources;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 
-/** Names a KvCluster. */
+/** The namespace and name of a KvCluster. */
 public record ClusterKey(String namespace, String name) {
     public static ClusterKey of(HasMetadata cluster) {
         return new ClusterKey(

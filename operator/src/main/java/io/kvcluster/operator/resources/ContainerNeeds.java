@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The resources that the storage container requests. A pod without requests is the first to be evicted, so there is a default. The
- * default yields wherever the user names the same resource, be it only a limit, which Kubernetes then takes for the request too.
+ * Resource requests of the storage container. Pods without requests are evicted first, so there are defaults. A default
+ * is omitted if the user sets a request or a limit for that resource; Kubernetes uses a lone limit as the request.
  */
 final class ContainerNeeds {
     private static final Map<String, Quantity> DEFAULT =
@@ -20,7 +20,7 @@ final class ContainerNeeds {
 
     private ContainerNeeds() {}
 
-    /** As the spec says; before the overlay. */
+    /** Returns spec.resources, before the pod template overlay is applied. */
     static ResourceRequirements of(KvClusterSpec spec) {
         Resources asked = Optional.ofNullable(spec.resources()).orElseGet(() -> new Resources(Map.of(), Map.of()));
         return new ResourceRequirementsBuilder()
@@ -29,7 +29,7 @@ final class ContainerNeeds {
                 .build();
     }
 
-    /** After the overlay: defaults for the resources that neither spec nor overlay names. */
+    /** Adds default requests for resources that neither the spec nor the overlay sets. Call it after the overlay. */
     static void complete(Container container) {
         ResourceRequirements needs =
                 Optional.ofNullable(container.getResources()).orElseGet(ResourceRequirements::new);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The delays that a spec asks for, as the ring has them. */
+/** Validates spec.faultInjection.replicationDelay and converts it to its ring representation. */
 public final class Delays {
     private static final String FIELD = "spec.faultInjection.replicationDelay";
     private static final long MOST_MILLIS = 10_000;
@@ -36,21 +36,21 @@ public final class Delays {
         return ring.build();
     }
 
-    /** For people. */
+    /** Formats the delay for status messages. */
     public static String text(ReplicationDelay delay) {
         String min = delay.min() == null ? "0ms" : delay.min();
         String all = delay.max() == null ? min : min + " to " + delay.max();
-        return delay.members().isEmpty() ? all : all + ", some members by others";
+        return delay.members().isEmpty() ? all : all + ", with overrides for some members";
     }
 
-    /** Each broken rule as a sentence. */
+    /** Returns the validation errors. */
     public static List<String> problems(KvClusterSpec spec) {
         List<String> problems = new ArrayList<>();
         of(spec).ifPresent(delay -> {
             check(FIELD, delay.min(), delay.max(), problems);
             if (delay.members().size() > MOST_MEMBERS) {
-                problems.add(
-                        FIELD + ".members has " + delay.members().size() + " entries but may have " + MOST_MEMBERS);
+                problems.add(FIELD + ".members has " + delay.members().size() + " entries but may have at most "
+                        + MOST_MEMBERS);
             }
             for (ReplicationDelay.MemberDelay member : delay.members()) {
                 String name = member.name();
@@ -75,7 +75,7 @@ public final class Delays {
         }
     }
 
-    /** -1 for what is none. */
+    /** Returns 0 for null and -1 for an invalid duration. */
     private static int millis(@Nullable String text) {
         if (text == null || text.matches("0{1,5}(ms|s)")) {
             return 0;

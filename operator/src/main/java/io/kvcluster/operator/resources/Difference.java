@@ -15,15 +15,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares an object on the API server with the one that the operator wants. Every wanted field must be there; fields that the API
- * server or others added do not matter. A field that the operator wanted once and no longer wants shows in the hash that travels as
- * an annotation, and server-side apply then removes it. Where admission changes a written object each time, the result is marked on
- * the object and counts as wanted: else the operator would write for ever.
+ * Compares a desired object with the actual one. Every desired field must match; additional fields are ignored. A field
+ * that is no longer desired changes the hash annotation, which triggers a server-side apply that removes it.
+ *
+ * <p>If admission control modifies an object on every write, a fingerprint of the result is stored on the object and
+ * accepted as a match. Otherwise the operator would rewrite it endlessly.
  */
 public final class Difference {
     private Difference() {}
 
-    /** The wanted object with the hash of itself. */
+    /** Returns a copy of the desired object, annotated with its own hash. */
     public static <T extends HasMetadata> T sealed(T desired) {
         T sealed = Serialization.clone(desired);
         String hash = hash(Serialization.asJson(desired));
@@ -36,19 +37,25 @@ public final class Difference {
         return sealed;
     }
 
-    /** The path of the first wanted field that differs; empty when nothing does, or when admission insists on all of it. */
+    /**
+     * Returns the path of the first differing field, or empty if the object matches or differs only by accepted
+     * admission changes.
+     */
     public static Optional<String> of(HasMetadata desired, HasMetadata actual) {
         return between(desired, actual).filter(_ -> !isAdmitted(desired, actual));
     }
 
-    /** The path of the first field that admission changed in what the operator sent. Empty for the answer to another object. */
+    /**
+     * Returns the path of the first field that admission control changed. Empty if there is none or the response has a
+     * different desired hash.
+     */
     public static Optional<String> byAdmission(HasMetadata sent, HasMetadata answer) {
         return isOfSameHash(sent, answer) ? between(sent, answer) : Optional.empty();
     }
 
     /**
-     * The wanted object with a mark of the form that admission gives it. As long as the object is found in that form, nothing
-     * differs.
+     * Returns the desired object, annotated with the fingerprint of its admitted form. An object in that form counts as
+     * matching.
      */
     public static <T extends HasMetadata> T admitted(T sent, HasMetadata answer) {
         T marked = Serialization.clone(sent);
@@ -78,7 +85,7 @@ public final class Difference {
         return hash(Serialization.asJson(found(desiredFields(desired), plain(actual))));
     }
 
-    /** The fields of the found object that the wanted object names too. */
+    /** Projects the actual value onto the fields of the desired value. */
     private static @Nullable Object found(@Nullable Object wanted, @Nullable Object found) {
         if (wanted instanceof Map<?, ?> map && found instanceof Map<?, ?> other) {
             Map<String, @Nullable Object> common = new TreeMap<>();
@@ -99,7 +106,7 @@ public final class Difference {
         return differs("", desiredFields(desired), plain(actual));
     }
 
-    /** Without uid and version: they are conditions of the write, not wanted fields. */
+    /** Omits uid and resourceVersion, which are write preconditions. */
     private static Map<?, ?> desiredFields(HasMetadata desired) {
         Map<?, ?> fields = plain(desired);
         if (fields.get("metadata") instanceof Map<?, ?> metadata) {
@@ -152,7 +159,7 @@ public final class Difference {
         if (Objects.equals(wanted, found)) {
             return true;
         }
-        // An empty text and an absent field are one to the API server, and it writes quantities in its own way.
+        // The API server treats an empty string as an absent field, and normalizes quantities.
         if (wanted == null || "".equals(wanted)) {
             return found == null || "".equals(found);
         }

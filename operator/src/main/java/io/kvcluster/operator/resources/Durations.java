@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as a spec writes them: a whole number and ms, s, m or h. */
+/** Parses spec durations: a positive integer followed by ms, s, m or h. */
 public final class Durations {
     private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,8})(ms|s|m|h)");
 

@@ -3,44 +3,47 @@ package io.kvcluster.operator.resources;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Labels and annotations. Selectors use the own ones only, the well-known ones are for people and dashboards. */
+/** Label and annotation keys. Selectors use only kvcluster.io labels; app.kubernetes.io labels are informational. */
 public final class Labels {
     public static final String CLUSTER = "kvcluster.io/cluster";
     public static final String COMPONENT = "kvcluster.io/component";
     public static final String ZONE = "kvcluster.io/zone";
-    /** On volume claims: the id of the cluster whose data they hold, also when the KvCluster is gone. */
+    /** PVC label: the ID of the cluster whose data the volume holds. It outlives the KvCluster. */
     public static final String CLUSTER_ID = "kvcluster.io/cluster-id";
-    /**
-     * On volume claims: the store of that id reported that it holds no data. The label does not count for a member of the ring.
-     */
+    /** PVC label: the ID of a store that reported that it holds no data. Ignored while the store is a ring member. */
     public static final String DRAINED = "kvcluster.io/drained";
-    /** On volume claims that may not be used again until a human removes it. */
+    /** PVC label: the volume must not be used until an administrator removes this label. */
     public static final String QUARANTINED = "kvcluster.io/quarantined";
 
-    /** The hash of the wanted object; another hash makes server-side apply remove fields that the operator no longer wants. */
+    /** Annotation: the hash of the desired object. A change triggers an apply, which removes obsolete fields. */
     public static final String DESIRED_HASH = "kvcluster.io/desired-hash";
-    /** The hash of the form that admission gives a wanted object, so that the operator does not write the same again. */
+    /** Annotation: the fingerprint of an object after admission control, which prevents repeated writes. */
     public static final String ADMITTED = "kvcluster.io/admitted";
-    /** Set by a human on an object that a deleted KvCluster left behind: the KvCluster of that name may have it. */
+    /** Annotation set by an administrator: the named KvCluster may adopt this orphaned object. */
     public static final String ADOPT = "kvcluster.io/adopt";
     /**
-     * The hash of the fields of the spec that pods are made of. A pod with another hash is out of date. Changes that come with
-     * another version of the operator are not in it.
+     * Pod annotation: the hash of the spec fields that affect pods. A pod with a different hash is outdated. Operator
+     * upgrades do not change it.
      */
     public static final String POD_HASH = "kvcluster.io/pod-hash";
-    /** On pod templates, by kubectl rollout restart. */
+    /** Pod template annotation set by kubectl rollout restart. */
     public static final String RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
     /** In {@code spec.podTemplate}, set by kubectl kv restart. A new value replaces every pod. */
     static final String RESTART_REQUEST = "kvcluster.io/restarted-at";
 
-    /** On the KvCluster: the spec that was valid last. */
+    /** KvCluster annotation: the last valid spec. */
     public static final String LAST_VALID_SPEC = "kvcluster.io/last-valid-spec";
 
-    /** On the KvCluster, by a human: the disk of the store of that id is gone for good, others are to take its place. */
+    /**
+     * KvCluster annotation set by an administrator: the store with this ID is permanently lost and must be replaced.
+     */
     public static final String REPLACE_STORE = "kvcluster.io/replace-store";
-    /** On the KvCluster, by an administrator: confirms a forced recovery, as {@code EPOCH} or {@code EPOCH:MEMBER,MEMBER}. */
+    /**
+     * KvCluster annotation set by an administrator: confirms a forced recovery, as {@code EPOCH} or {@code
+     * EPOCH:MEMBER,MEMBER}.
+     */
     public static final String FORCE_RECOVERY = "kvcluster.io/force-recovery";
-    /** On the ring's ConfigMap: when stores were given up lately. */
+    /** Ring ConfigMap annotation: the times of recent member replacements. */
     public static final String GIVEN_UP = "kvcluster.io/given-up";
 
     public static final String NODE = "node";
@@ -85,7 +88,7 @@ public final class Labels {
         return selector;
     }
 
-    /** As a selector string. */
+    /** Returns the pod selector in string form. */
     public static String selectorText(String cluster) {
         return CLUSTER + "=" + cluster + "," + COMPONENT + "=" + NODE;
     }

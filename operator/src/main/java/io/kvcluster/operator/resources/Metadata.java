@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.kvcluster.crd.KvCluster;
 import java.util.Map;
 
-/** The metadata of objects that a cluster owns: they are deleted with it. */
+/** Builds metadata with an owner reference, so that objects are garbage-collected with their cluster. */
 final class Metadata {
     private Metadata() {}
 

@@ -17,7 +17,10 @@ public final class Names {
 
     private Names() {}
 
-    /** Without a zone the cluster's own name; else the readable part of the zone, and four hex digits that tell zones apart. */
+    /**
+     * Returns the cluster name, followed for a zone by its sanitized name and a four-digit hash that keeps similar
+     * zones distinct.
+     */
     public static String statefulSet(String cluster, String zone) {
         if (zone.isEmpty()) {
             return cluster;
@@ -40,7 +43,7 @@ public final class Names {
         return DATA_VOLUME + "-" + pod;
     }
 
-    /** The pod that stores its data on a claim of that name. */
+    /** Returns the name of the pod that uses this PVC. */
     public static String podOfClaim(String claim) {
         return claim.substring(DATA_VOLUME.length() + 1);
     }
@@ -65,12 +68,12 @@ public final class Names {
         return cluster + "-node";
     }
 
-    /** The stable DNS name by which peers and ring know a pod. */
+    /** Returns the pod's stable DNS name, which the ring records. */
     public static String address(ClusterKey cluster, String pod) {
         return pod + "." + nodesService(cluster.name()) + "." + cluster.namespace() + ".svc";
     }
 
-    /** Whether the StatefulSet makes a pod of that name. */
+    /** Returns whether the name has the form of a pod of this StatefulSet. */
     public static boolean isPodOf(String pod, String statefulSet) {
         return pod.startsWith(statefulSet + "-")
                 && pod.substring(statefulSet.length() + 1).matches("[0-9]{1,9}");

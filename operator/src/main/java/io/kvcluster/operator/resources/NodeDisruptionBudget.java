@@ -7,27 +7,30 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.ring.QuorumNeeds;
 
 /**
- * How many pods an eviction may take at a time: as many as every partition can miss and still have its quorums, whichever pods
- * they are. At least one, or nobody could ever drain a machine under a cluster whose quorums need every copy.
+ * Builds the PodDisruptionBudget. It allows as many concurrent evictions as every partition can tolerate without losing
+ * its quorums. It allows at least one, because a cluster whose quorums need all replicas would otherwise block
+ * Kubernetes node drains.
  */
 public final class NodeDisruptionBudget {
     private NodeDisruptionBudget() {}
 
     /**
-     * @param copies of each key, in force now
-     * @param read quorum of level eventual, in force now
-     * @param write quorum of level eventual, in force now
+     * Returns the number of pods that may be unavailable.
+     *
+     * @param copies the current replication factor
+     * @param read the current read quorum of level eventual
+     * @param write the current write quorum of level eventual
      */
     public static int spare(int copies, int read, int write) {
         return Math.max(1, copies - QuorumNeeds.largest(copies, read, write));
     }
 
     /**
-     * Uses an integer {@code minAvailable}. Kubernetes evaluates {@code maxUnavailable} against the StatefulSets of the pods that exist, so
-     * evicting the only pod of a zone would allow another eviction.
+     * Uses an integer {@code minAvailable}. Kubernetes evaluates {@code maxUnavailable} against the StatefulSets of the
+     * pods that exist, so evicting the only pod of a zone would allow another eviction.
      *
-     * @param pods that should run
-     * @param spare pods that may be missing at a time
+     * @param pods number of pods that should run
+     * @param spare number of pods that may be unavailable
      */
     public static PodDisruptionBudget desired(KvCluster cluster, int pods, int spare) {
         String name = cluster.getMetadata().getName();

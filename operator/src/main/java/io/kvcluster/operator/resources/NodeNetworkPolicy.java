@@ -12,16 +12,17 @@ import io.kvcluster.crd.KvCluster;
 import java.util.Map;
 
 /**
- * Clients may call from anywhere. The port of peers and operator is open to the cluster's own pods, and to operator pods in the
- * operator's namespace: anybody could give a pod their label elsewhere. Policies add up: another policy may admit more.
+ * Builds the NetworkPolicy. Client ports are open to all sources. The peer port admits only the cluster's pods and
+ * operator pods in the operator's namespace, since users of other namespaces could forge the operator label. Policies
+ * are additive, so another policy may admit more.
  */
 public final class NodeNetworkPolicy {
-    /** Kubernetes gives it to each namespace. */
+    /** Kubernetes sets this label on every namespace. */
     private static final String NAMESPACE_NAME = "kubernetes.io/metadata.name";
 
     private NodeNetworkPolicy() {}
 
-    /** @param operators their namespace; empty when they are in none */
+    /** @param operators the operator's namespace; empty to admit operator pods from any namespace */
     public static NetworkPolicy desired(KvCluster cluster, String operators) {
         String name = cluster.getMetadata().getName();
         return new NetworkPolicyBuilder()

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.kvcluster.crd.KvCluster;
 
-/** Storage pods know nothing of Kubernetes: an account without rights and without a token. */
+/** Builds a ServiceAccount without permissions or a mounted token. Storage nodes never call the Kubernetes API. */
 public final class NodeServiceAccount {
     private NodeServiceAccount() {}
 

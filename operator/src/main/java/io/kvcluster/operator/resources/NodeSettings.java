@@ -40,7 +40,7 @@ final class NodeSettings {
         Optional<Setting> setting =
                 ALLOWED.stream().filter(each -> each.name().equals(name)).findFirst();
         if (setting.isEmpty()) {
-            return Optional.of("names " + name + ", but variables KV_… belong to the operator, except "
+            return Optional.of("names " + name + ", but KV_* variables are reserved for the operator, except "
                     + ALLOWED.stream().map(Setting::name).collect(Collectors.joining(", ")));
         }
         String value = variable.getValue();

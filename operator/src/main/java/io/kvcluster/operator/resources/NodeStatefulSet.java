@@ -33,26 +33,26 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pods of one zone. Pods start in parallel (none waits for another) and are replaced only when the operator deletes them:
- * a StatefulSet's own rollout knows nothing of quorums.
+ * Builds the StatefulSet of one zone. Pods start in parallel. The update strategy is OnDelete, because the built-in
+ * rolling update ignores quorums.
  */
 public final class NodeStatefulSet {
     static final Set<String> OWN_VOLUMES = Set.of(Names.DATA_VOLUME, "ring", "tmp");
 
     private static final String DRAIN = "KV_SHUTDOWN_GRACE_MILLIS";
     private static final long USER = 65532;
-    /** The most that clients get to end what they began, once over gRPC and once over HTTP. */
+    /** Maximum time for in-flight client requests at shutdown. It applies to gRPC and HTTP separately. */
     private static final long DRAIN_MILLIS = 10_000;
-    /** Time for endpoints to forget the pod before it stops accepting. */
+    /** Time for the pod to be removed from Service endpoints before it stops accepting connections. */
     private static final long PRE_STOP_SECONDS = 2;
-    /** Both drains, and 30 s at most in which the store is closed. */
+    /** Covers both request drains plus up to 30 s to close the store. */
     private static final long TERMINATION_GRACE_SECONDS = 60;
 
     private NodeStatefulSet() {}
 
     /**
-     * @param zone empty without zones
-     * @param replicas pods of this zone
+     * @param zone empty for a cluster without zones
+     * @param replicas number of pods in this zone
      */
     public static StatefulSet desired(
             KvCluster cluster, KvClusterSpec spec, String zone, int replicas, PodSettings settings) {
@@ -77,13 +77,13 @@ public final class NodeStatefulSet {
                 .build();
     }
 
-    /** The hash of all fields of the spec that a pod is made of. Pods with another hash are replaced, one by one. */
+    /** Hashes the spec fields that affect pods. Pods with a different hash are restarted one at a time. */
     public static String podHash(KvClusterSpec spec) {
         Map<String, Object> asked = new TreeMap<>();
         asked.put("image", String.valueOf(spec.image()));
         asked.put("imagePullPolicy", spec.imagePullPolicy().name());
         asked.put("durability", durability(spec));
-        if (spec.resources() != null) { // pods of a time without this field stay as they are
+        if (spec.resources() != null) { // only when set, so that the hash of older pods does not change
             asked.put("resources", spec.resources());
         }
         if (spec.electionTimeoutMillis() != null) {
@@ -96,7 +96,7 @@ public final class NodeStatefulSet {
                 .substring(0, 16);
     }
 
-    /** Problems of the spec's overlay; empty when it is usable. */
+    /** Returns the validation errors of spec.podTemplate. */
     public static List<String> overlayProblems(KvClusterSpec spec) {
         return PodOverlay.problems(spec.podTemplate());
     }
@@ -168,8 +168,8 @@ public final class NodeStatefulSet {
     }
 
     /**
-     * A pod with a shorter grace period ends its clients sooner, so that the rest is enough to close the store and the next start
-     * is quick.
+     * Shortens the request drain to fit a shorter grace period. This leaves time to close the store cleanly, which
+     * keeps the next start fast.
      */
     private static void fitDrain(Container container, @Nullable Long graceSeconds) {
         long grace = graceSeconds == null ? TERMINATION_GRACE_SECONDS : graceSeconds;
@@ -188,7 +188,8 @@ public final class NodeStatefulSet {
                                 ? settings.pullPolicy()
                                 : spec.imagePullPolicy()))
                 .withResources(ContainerNeeds.of(spec))
-                .withTerminationMessagePolicy("FallbackToLogsOnError") // so that the status can say why it ended
+                // lets the status report why the container exited
+                .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .withEnv(environment(
                         cluster, spec, zone, settings.partitions() == 0 ? spec.partitions() : settings.partitions()))
                 .addNewPort()

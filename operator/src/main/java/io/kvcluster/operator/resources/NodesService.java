@@ -5,7 +5,10 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.kvcluster.crd.KvCluster;
 
-/** The headless Service that gives each pod its DNS name, ready or not: peers must find a node that recovers. */
+/**
+ * Builds the headless Service that gives each pod a DNS name. It includes unready pods, because peers must reach a
+ * recovering node.
+ */
 public final class NodesService {
     private NodesService() {}
 

@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Finds out which KvCluster owns an object. Names and labels prove nothing, since anybody can copy them. The owner reference that
- * the operator set counts, or an annotation by a human ({@link Labels#ADOPT}) on an object without another controller.
+ * Determines whether a KvCluster owns an object. Names and labels can be copied, so only the controller reference
+ * counts or, for an object without a controller, the {@link Labels#ADOPT} annotation.
  */
 public final class Owner {
     private Owner() {}
@@ -21,7 +21,7 @@ public final class Owner {
                 : cluster.getMetadata().getName().equals(annotation(object, Labels.ADOPT));
     }
 
-    /** The operator made the object for a KvCluster of that name, which was deleted without its objects. */
+    /** Returns whether the object was orphaned by a deleted KvCluster of the same name. */
     public static boolean isLeftBehind(HasMetadata cluster, HasMetadata object) {
         Map<String, String> labels = object.getMetadata().getLabels();
         return controller(object).isEmpty()
@@ -30,7 +30,7 @@ public final class Owner {
                 && cluster.getMetadata().getName().equals(labels.get(Labels.CLUSTER));
     }
 
-    /** The object that controls it, as Kind/name; empty when there is none. */
+    /** Returns the object's controller as Kind/name, if it has one. */
     public static Optional<String> nameOf(HasMetadata object) {
         return controller(object).map(owner -> owner.getKind() + "/" + owner.getName());
     }

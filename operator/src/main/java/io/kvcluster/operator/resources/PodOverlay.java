@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lays a user's partial pod template over the operator's: a strategic merge as Kubernetes does it for pods. Maps merge field by
- * field, null removes a field, lists of things that have a key merge by that key, all other lists are replaced.
+ * Merges spec.podTemplate into the operator's template, like a Kubernetes strategic merge patch. Maps merge by field,
+ * null removes a field, lists with a merge key merge by that key, and other lists are replaced.
  */
 final class PodOverlay {
     private static final Map<String, String> MERGE_KEYS = Map.ofEntries(
@@ -41,7 +41,7 @@ final class PodOverlay {
         return Serialization.unmarshal(Serialization.asJson(mergeMaps(plain, overlay)), PodTemplateSpec.class);
     }
 
-    /** Problems of an overlay, as sentences that name the field; empty when it is usable. */
+    /** Returns the overlay's validation errors, each naming the field. */
     static List<String> problems(@Nullable Map<String, Object> overlay) {
         List<String> problems = new ArrayList<>();
         PodTemplateSpec read;
@@ -57,12 +57,12 @@ final class PodOverlay {
             Objects.requireNonNullElse(read.getMetadata().getLabels(), Map.<String, String>of()).keySet().stream()
                     .filter(PodOverlay::isOwn)
                     .forEach(key -> problems.add("spec.podTemplate.metadata.labels names " + key
-                            + ", but labels of kvcluster.io belong to the operator"));
+                            + ", but kvcluster.io labels are reserved for the operator"));
             Objects.requireNonNullElse(read.getMetadata().getAnnotations(), Map.<String, String>of()).keySet().stream()
                     .filter(key -> !key.equals(Labels.RESTART_REQUEST))
                     .filter(PodOverlay::isOwn)
                     .forEach(key -> problems.add("spec.podTemplate.metadata.annotations names " + key
-                            + ", but annotations of kvcluster.io belong to the operator"));
+                            + ", but kvcluster.io annotations are reserved for the operator"));
         }
         if (read.getMetadata() != null) {
             Objects.requireNonNullElse(read.getMetadata().getLabels(), Map.<String, String>of())
@@ -81,7 +81,7 @@ final class PodOverlay {
             read.getSpec().getVolumes().stream()
                     .filter(volume -> NodeStatefulSet.OWN_VOLUMES.contains(volume.getName()))
                     .forEach(volume -> problems.add("spec.podTemplate.spec.volumes names " + volume.getName()
-                            + ", but that volume belongs to the operator"));
+                            + ", but that volume is reserved for the operator"));
         }
         return problems;
     }
@@ -98,7 +98,7 @@ final class PodOverlay {
                     problems,
                     container.getImage() != null && !container.getImage().isBlank(),
                     path
-                            + " has no image, so it would be another container without one; the storage container is named "
+                            + " has no image, which an additional container requires; to change the storage container, use the name "
                             + Names.CONTAINER);
             return;
         }
@@ -106,7 +106,7 @@ final class PodOverlay {
             problems.add(path + ".image is " + container.getImage() + ", but the image is set by spec.image");
         }
         if (!container.getCommand().isEmpty() || !container.getArgs().isEmpty()) {
-            problems.add(path + " sets command or args, but what the storage container runs belongs to the image");
+            problems.add(path + " sets command or args, but the storage container's command cannot be overridden");
         }
         container
                 .getEnv()
@@ -115,12 +115,12 @@ final class PodOverlay {
                 .filter(port -> port.getContainerPort() != null
                         && List.of(Ports.CLIENT, Ports.PEER, Ports.HTTP, Ports.LEADER_GRPC, Ports.LEADER_HTTP)
                                 .contains(port.getContainerPort()))
-                .forEach(port -> problems.add(
-                        path + ".ports names " + port.getContainerPort() + ", but that port belongs to the operator"));
+                .forEach(port -> problems.add(path + ".ports names " + port.getContainerPort()
+                        + ", but that port is reserved for the operator"));
         container.getVolumeMounts().stream()
                 .filter(mount -> NodeStatefulSet.OWN_VOLUMES.contains(mount.getName()))
-                .forEach(mount -> problems.add(
-                        path + ".volumeMounts names " + mount.getName() + ", but that volume belongs to the operator"));
+                .forEach(mount -> problems.add(path + ".volumeMounts names " + mount.getName()
+                        + ", but that volume is reserved for the operator"));
     }
 
     private static void require(List<String> problems, boolean holds, String problem) {
@@ -135,7 +135,7 @@ final class PodOverlay {
 
     private static void unknown(List<String> problems, String path, @Nullable Map<String, Object> fields) {
         if (fields != null) {
-            fields.keySet().forEach(field -> problems.add(path + "." + field + " is no field of a pod template"));
+            fields.keySet().forEach(field -> problems.add(path + "." + field + " is not a pod template field"));
         }
     }
 

@@ -14,19 +14,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Privileges in a pod template that storage does not need and that reach beyond the pod: the host, root, another identity. Users
- * who may create a KvCluster may not be allowed to create such pods themselves. The list is that of Kubernetes' Pod Security
- * Standards, for fields with a value.
+ * Finds privileged settings in a pod template: host access, root, or another identity. Storage nodes need none of them,
+ * and a user who may create a KvCluster may not be allowed to create such pods directly. The list follows the
+ * Kubernetes Pod Security Standards, for fields that are set.
  */
 public final class PodPrivileges {
-    /** The only capability that the strictest standard allows. */
+    /** The only capability that the Restricted standard allows. */
     private static final String HARMLESS = "NET_BIND_SERVICE";
 
     private final Set<String> found = new TreeSet<>();
 
     private PodPrivileges() {}
 
-    /** The privileges in the spec's overlay, each as field and value; the operator's own template has none. */
+    /**
+     * Returns the privileged settings in spec.podTemplate, each as field and value. The operator's own template has
+     * none.
+     */
     public static Set<String> of(KvClusterSpec spec) {
         if (spec.podTemplate() == null) {
             return Set.of();

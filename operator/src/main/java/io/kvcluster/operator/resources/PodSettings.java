@@ -4,15 +4,15 @@ import io.kvcluster.crd.ImagePullPolicy;
 import java.util.List;
 
 /**
- * Settings of storage pods that do not come from their spec.
+ * Storage pod settings that do not come from the spec.
  *
- * @param defaultImage when the spec names none
- * @param pullSecrets names of Secrets with which images are pulled
- * @param givesUserIds the namespace gives pods their user ids: none is asked for
- * @param holdsZone each alternative of a node affinity names the pod's zone
- * @param partitions of the ring, which the spec may contradict; 0: as the spec says
- * @param pullPolicy of the default image
- * @param operators namespace of the operator, whose pods reach the nodes; empty when it runs outside of the cluster
+ * @param defaultImage the image to use if spec.image is unset
+ * @param pullSecrets names of image pull Secrets
+ * @param givesUserIds whether the namespace assigns user IDs, so that the pod must not set one
+ * @param holdsZone whether to add the pod's zone to every node affinity term
+ * @param partitions the ring's partition count, which overrides the spec; 0 to use the spec
+ * @param pullPolicy pull policy of the default image
+ * @param operators the operator's namespace; empty if it runs outside Kubernetes
  */
 public record PodSettings(
         String defaultImage,
@@ -26,7 +26,7 @@ public record PodSettings(
         pullSecrets = List.copyOf(pullSecrets);
     }
 
-    /** With this image, where nothing is special. */
+    /** Returns the default settings with this image. */
     public static PodSettings of(String defaultImage) {
         return new PodSettings(defaultImage, List.of(), false, true, 0, ImagePullPolicy.IF_NOT_PRESENT, "");
     }
@@ -47,7 +47,7 @@ public record PodSettings(
         return new PodSettings(defaultImage, pullSecrets, givesUserIds, holdsZone, count, pullPolicy, operators);
     }
 
-    /** As the chart says. */
+    /** Returns a copy with the pull policy and operator namespace of the installation. */
     public PodSettings installed(ImagePullPolicy policy, String namespace) {
         return new PodSettings(defaultImage, pullSecrets, givesUserIds, holdsZone, partitions, policy, namespace);
     }

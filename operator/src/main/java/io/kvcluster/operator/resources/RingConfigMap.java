@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The ConfigMap that holds the ring. The operator creates its skeleton once and never applies it again: that would delete the ring.
- * The ring is written by PUT with the resourceVersion that was read.
+ * Builds the ring ConfigMap. It is created empty and never reapplied, because that would erase the ring. The ring is
+ * written by PUT, conditional on the resourceVersion that was read.
  */
 public final class RingConfigMap {
     private RingConfigMap() {}
@@ -20,7 +20,7 @@ public final class RingConfigMap {
                 .build();
     }
 
-    /** The object as it was read, with this ring in it. */
+    /** Returns a copy of the ConfigMap with this ring and the same resourceVersion. */
     public static ConfigMap withRing(ConfigMap read, String ringJson) {
         return new ConfigMapBuilder(read)
                 .withData(Map.of(Names.RING_KEY, ringJson))

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Node affinity that keeps a pod in its zone. The terms of a node affinity are alternatives, so each of them has to name the zone:
- * the user's own terms would otherwise lead past it.
+ * Pins a pod to its zone with node affinity. Affinity terms are ORed, so the zone is added to every term; otherwise a
+ * user's term could bypass it.
  */
 public final class ZoneTerm {
     private ZoneTerm() {}
@@ -40,7 +40,7 @@ public final class ZoneTerm {
         pod.setAffinity(affinity);
     }
 
-    /** Whether no alternative leads past the zone. */
+    /** Returns whether every affinity term requires the zone. */
     public static boolean isHeld(PodSpec pod, String key, String zone) {
         List<NodeSelectorTerm> terms = Optional.ofNullable(pod.getAffinity())
                 .map(Affinity::getNodeAffinity)

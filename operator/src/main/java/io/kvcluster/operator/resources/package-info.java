@@ -1,6 +1,7 @@
 /**
- * The Kubernetes objects of a cluster: one final class per kind, each a pure {@code desired(…)}, with {@link
- * io.kvcluster.operator.resources.Names} and {@link io.kvcluster.operator.resources.Labels}. Nothing here talks to an API server.
+ * Builds the desired Kubernetes objects of a cluster, with one class and a pure {@code desired(…)} method per kind.
+ * {@link io.kvcluster.operator.resources.Names} and {@link io.kvcluster.operator.resources.Labels} define their names
+ * and labels. This package makes no API calls.
  */
 @NullMarked
 package io.kvcluster.operator.resources;

@@ -46,18 +46,19 @@ final class ImpairedReplicas {
             return Optional.empty(); // every restart interrupts such a partition
         }
         if (dropsBelow(quorum, member -> !states.isSuspect(member, partition))) {
-            return held("can serve reads", "anti-entropy repair has restored the suspect replicas");
+            return held("can serve reads", "wait until anti-entropy repair has restored the suspect replicas");
         }
         if (endangersElection(replicas)) {
             return held(
-                    "are complete enough to elect a Raft leader", "the leader has restored the incomplete replicas");
+                    "are complete enough to elect a Raft leader",
+                    "wait until the leader has restored the incomplete replicas");
         }
         if (dropsBelow(quorum, member -> !states.isDiskFull(member))) {
             return held(
-                    "have free disk space", "the full disks have space: delete keys, or increase spec.storage.size");
+                    "have free disk space", "free space on the full disks: delete keys, or increase spec.storage.size");
         }
         if (hasConnectedQuorum(live, quorum) && !hasConnectedQuorum(others, quorum)) {
-            return held("can reach each other", "the other replicas are connected again");
+            return held("can reach each other", "restore connectivity between the other replicas");
         }
         return Optional.empty();
     }

@@ -26,24 +26,20 @@ import java.util.stream.Stream;
 
 /** Decides which outdated pod restarts next. Pure. */
 public final class Rollout {
-    /** The decision about outdated pods. */
     public sealed interface Decision {}
 
-    /** Every pod is as the spec wants it. */
+    /** Every pod matches the spec. */
     public record UpToDate() implements Decision {}
 
-    /** @param serves the pod may serve clients: it is evicted then, so that disruption budgets can refuse */
+    /** @param serves whether the pod may be serving clients; if so it is evicted, which respects disruption budgets */
     public record Restart(String pod, String uid, String reason, boolean serves) implements Decision {}
 
     public record Held(Wait reason) implements Decision {}
 
-    /**
-     * A restart that was asked for longer ago is not done any more: after an upgrade, an operator would else find requests of last
-     * year.
-     */
+    /** Older restart requests are ignored, so that an upgraded operator does not act on long-forgotten ones. */
     private static final Duration RESTART_WISH = Duration.ofDays(1);
 
-    /** Drivers that resize a file system in use do it within seconds. */
+    /** Time allowed for an online file system resize, which normally takes seconds. */
     private static final Duration RESIZE = Duration.ofMinutes(2);
 
     private final Observation world;
@@ -62,25 +58,25 @@ public final class Rollout {
         List<PodView> outdated = world.shape().pods().stream()
                 .flatMap(name -> world.pod(name).stream())
                 .filter(pod -> !pod.isLeaving() && isOutdated(pod) && !world.losesVolume(pod.name()))
-                .sorted(Comparator.comparing(PodView::isReady)) // unhealthy ones first, else by name
+                .sorted(Comparator.comparing(PodView::isReady)) // unready pods first, then by name
                 .toList();
         if (outdated.isEmpty()) {
             return oldAndIdle()
                     .<Decision>map(
-                            pod -> idle(pod, "it does not start, and the template has changed since it was made"))
+                            pod -> idle(pod, "it fails to start, and the template has changed since it was created"))
                     .orElseGet(UpToDate::new);
         }
         if (!templatesAreKnown()) {
             return held(
                     Check.TEMPLATE_NOT_APPLIED,
                     "StatefulSet",
-                    "a pod deleted now would come back from the old template",
-                    "the StatefulSet controller takes up the new template by itself");
+                    "the StatefulSet controller has not observed the new template, so a restarted pod would use the old one",
+                    "wait for the StatefulSet controller");
         }
         Optional<PodView> idle =
                 outdated.stream().filter(this::surelyServesNothing).findFirst();
         if (idle.isPresent()) {
-            return idle(idle.get(), "its template is outdated and it serves nothing that a restart could interrupt");
+            return idle(idle.get(), "its template is outdated and it is not serving requests");
         }
         return previousPod().<Decision>map(Held::new).orElseGet(() -> firstAllowed(outdated));
     }
@@ -90,15 +86,15 @@ public final class Rollout {
             return "its template is outdated";
         }
         return isToRestart(pod)
-                ? "somebody asked for it"
-                : "its volume has grown, and its file system does so at a start";
+                ? "a restart was requested"
+                : "its volume was resized, and the file system resize requires a restart";
     }
 
     private boolean isOutdated(PodView pod) {
         return !wanted.equals(pod.podHash()) || isToRestart(pod) || world.growsAtStart(pod, RESIZE);
     }
 
-    /** {@code kubectl rollout restart} leaves a time in the template, and expects pods that carry it. */
+    /** Returns whether the template has a recent {@code kubectl rollout restart} time that the pod lacks. */
     private boolean isToRestart(PodView pod) {
         return world.statefulSets().stream()
                 .filter(set -> Names.isPodOf(pod.name(), set.getMetadata().getName()))
@@ -117,9 +113,8 @@ public final class Rollout {
     }
 
     /**
-     * A pod that is as the spec asks, but not as this version of the operator makes pods, for example with another default image. A
-     * pod that serves, or is about to, is left alone until somebody restarts it. A pod that does not start may need just that
-     * change.
+     * Finds a pod that fails to start and that matches the spec but not this operator release's template, for example
+     * its default image. The new template may fix it. Working pods are not restarted for such differences.
      */
     private Optional<PodView> oldAndIdle() {
         return world.shape().pods().stream()
@@ -143,7 +138,10 @@ public final class Rollout {
                 && !revision.equals(set.getStatus().getUpdateRevision());
     }
 
-    /** The controller has to know the new template, or the deleted pod returns with the old one. */
+    /**
+     * Returns whether the StatefulSet controller has observed the new template. Until then a deleted pod returns with
+     * the old one.
+     */
     private boolean templatesAreKnown() {
         return world.statefulSets().stream()
                 .filter(set -> set.getSpec().getReplicas() > 0)
@@ -160,7 +158,10 @@ public final class Rollout {
                                 set.getMetadata().getGeneration()));
     }
 
-    /** Only a reported phase or a refused connection counts: a node that the operator cannot reach may well serve. */
+    /**
+     * Requires a reported phase, or a pod that is both down and unready. A node that only the operator cannot reach may
+     * still be serving.
+     */
     private boolean surelyServesNothing(PodView pod) {
         if (pod.report().isPresent()) {
             return pod.report().get().servesNothing();
@@ -172,9 +173,8 @@ public final class Rollout {
     }
 
     /**
-     * Pods restart one at a time: each restarted or missing pod has to be back first. Back means that its peers hear of it, since
-     * quorums need it, and that Kubernetes counts it as ready, since the Service sends clients to ready pods only and disruption
-     * budgets count them.
+     * Returns a wait until every restarted or missing pod is back. Its peers must reach it, for quorums, and it must be
+     * Ready, for Service routing and disruption budgets.
      */
     private Optional<Wait> previousPod() {
         for (String name : world.shape().pods()) {
@@ -183,8 +183,8 @@ public final class Rollout {
                 return Optional.of(new Wait(
                         Check.POD_RESTARTING,
                         "Pod/" + name,
-                        "pods restart one at a time, and " + name + " is not back yet",
-                        "the pod starts; kubectl describe pod " + name + " says what it waits for"));
+                        "pods restart one at a time, and " + name + " has not restarted yet",
+                        "wait for the pod to start; if it does not, check kubectl describe pod " + name));
             }
             boolean behind = !isOutdated(pod.get())
                     && member(name)
@@ -197,8 +197,8 @@ public final class Rollout {
                                 Check.PREVIOUS_POD_CATCHING_UP,
                                 "Pod/" + name,
                                 "pods restart one at a time, and " + name
-                                        + " does not serve yet, its peers do not hear of it, or Kubernetes does not count it as ready",
-                                "the pod serves again and is ready; if its new template is wrong, correct the spec: that is applied at once"));
+                                        + " is not yet serving, reachable by its peers and Ready",
+                                "wait for the pod to become Ready; if its new template is broken, correct the spec, which takes effect immediately"));
             }
         }
         return Optional.empty();
@@ -210,7 +210,7 @@ public final class Rollout {
             Optional<Wait> obstacle = obstacle(pod);
             if (obstacle.isEmpty()) {
                 return new Restart(
-                        pod.name(), pod.uid(), reason(pod) + "; every partition it holds keeps its quorums", true);
+                        pod.name(), pod.uid(), reason(pod) + "; all of its partitions keep their quorums", true);
             }
             reason = reason.isPresent() ? reason : obstacle;
         }
@@ -218,7 +218,8 @@ public final class Rollout {
     }
 
     /**
-     * The reason why this pod may not restart now. The pod may serve, and without the ring nothing tells whose copies it holds.
+     * Returns the reason why this pod cannot restart now. Without a ring its partitions are unknown, so the restart is
+     * blocked.
      */
     private Optional<Wait> obstacle(PodView pod) {
         Optional<Ring> ring = world.ring();
@@ -226,8 +227,8 @@ public final class Rollout {
             return Optional.of(new Wait(
                     Check.RING_UNKNOWN,
                     "Pod/" + pod.name(),
-                    "which partitions need " + pod.name() + " is not known while the ring is missing",
-                    "the ring is found again, or made"));
+                    "cannot restart " + pod.name() + " safely: the ring is missing, so its partitions are unknown",
+                    "wait until the ring is restored or created"));
         }
         Optional<Member> member = member(pod.name());
         if (member.isEmpty()) {
@@ -251,16 +252,16 @@ public final class Rollout {
                                 + example.get().partition() + ": "
                                 + example.get().live() + " others live, "
                                 + example.get().required() + " required",
-                        "the other replicas serve and reach each other again. If they are permanently lost, run kubectl kv recover "
+                        "restore the other replicas and their connectivity. If they are permanently lost, run kubectl kv recover "
                                 + world.key().name()
                                 + "; if the recovery needs the new template, run kubectl delete pod "
                                 + pod.name() + " first"));
     }
 
-    /** A partition of which too few replicas would be left. */
+    /** A partition that would have too few live replicas. */
     private record Lack(int partition, long live, int required) {}
 
-    /** Checks the replicas, and those that the partition moves to: writes need both. */
+    /** Checks both source and target replicas, because writes during a move need both. */
     private Optional<Lack> lack(Ring ring, int partition, Member leaving) {
         return lack(
                         partition,
@@ -284,8 +285,8 @@ public final class Rollout {
     }
 
     /**
-     * The largest quorum, but never all: where quorums need every replica (one or two copies, or W = N) no restart could keep
-     * them, so there it is enough that all others are live.
+     * Returns the largest quorum, capped at all other replicas. If a quorum needs every replica (replication factor 1
+     * or 2, or W = N), no restart could preserve it.
      */
     private static int required(int copies, int read, int write) {
         return Math.min(QuorumNeeds.largest(copies, read, write), copies - 1);

@@ -1,7 +1,9 @@
 /**
- * Restarts of pods: {@link io.kvcluster.operator.rollout.Rollout} decides which pod may restart next, or says why none may. A pod
- * that does not serve never holds back the template that would make it serve. All others restart one at a time, when every
- * partition that they hold keeps its quorums and the pod before has caught up.
+ * Rolling restarts. {@link io.kvcluster.operator.rollout.Rollout} selects the next pod to restart, or explains why none
+ * can. It performs no I/O.
+ *
+ * <p>A pod that is not serving restarts immediately, because the new template may fix it. Other pods restart one at a
+ * time, after the previous pod has caught up and only if all their partitions keep their quorums.
  */
 @NullMarked
 package io.kvcluster.operator.rollout;

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the conditions. A transition time changes only when the status of its condition does. */
+/** Builds the status conditions. A transition time changes only when the condition's status does. */
 final class Conditions {
     private static final String STOPPED = "Stopped";
 
@@ -33,13 +33,17 @@ final class Conditions {
     }
 
     /**
-     * The condition for {@code kubectl wait --for=condition=Ready}: all others at once.
+     * Returns the summary condition for {@code kubectl wait --for=condition=Ready}.
      *
-     * @param valid the applied spec is the one that is followed
+     * @param valid whether the applied spec is valid
      */
     Condition ready(boolean valid, boolean podsReady, Condition available, Condition degraded, Condition progressing) {
         if (!valid) {
-            return make("Ready", false, "InvalidSpec", "the spec is not valid and not acted on");
+            return make(
+                    "Ready",
+                    false,
+                    "InvalidSpec",
+                    "the spec is invalid and was not applied; see the Warning condition");
         }
         if (!isTrue(available)) {
             return make("Ready", false, available.getReason(), available.getMessage());
@@ -50,7 +54,11 @@ final class Conditions {
             }
         }
         return podsReady
-                ? make("Ready", true, "Ready", "every partition serves, every copy is live, and the spec is applied")
+                ? make(
+                        "Ready",
+                        true,
+                        "Ready",
+                        "all partitions are available, all replicas are live, and the spec is applied")
                 : make("Ready", false, "PodsNotReady", "not every pod is ready yet");
     }
 
@@ -59,24 +67,24 @@ final class Conditions {
     }
 
     /**
-     * The conditions of a cluster that is stopped on purpose: nothing is wrong with it.
+     * Returns the conditions of a cluster with spec.stopped, which is not a failure.
      *
-     * @param running pods that have not ended yet
+     * @param running number of pods that have not terminated yet
      */
     List<Condition> stopped(int running) {
-        String why = "spec.stopped: no storage pod runs; volumes and ring are kept";
+        String why = "spec.stopped is true: no storage pod runs; volumes and ring are kept";
         return List.of(
                 make("Ready", false, STOPPED, why),
                 make("Available", false, STOPPED, why),
                 running == 0
                         ? make("Progressing", false, STOPPED, why)
-                        : make("Progressing", true, "Stopping", running + " pods have not ended yet"),
+                        : make("Progressing", true, "Stopping", running + " pods have not terminated yet"),
                 make("Degraded", false, STOPPED, why));
     }
 
     Condition available(Optional<Ring> ring, Optional<Health> health) {
         if (ring.isEmpty() || health.isEmpty()) {
-            return make("Available", false, "NoRing", "the cluster has no ring yet: no partition has an owner");
+            return make("Available", false, "NoRing", "the cluster has no ring yet, so no partition is assigned");
         }
         Optional<Problem> outage = health.get().outage();
         if (outage.isPresent()) {
@@ -106,14 +114,14 @@ final class Conditions {
                     "Progressing",
                     true,
                     first.get().name(),
-                    first.get().why() + ". Goes on when: " + first.get().remedy());
+                    first.get().why() + ". Remedy: " + first.get().remedy());
         }
         if (operation.isPresent()) {
             return make("Progressing", true, operation.get().type(), OperationStatus.text(operation.get()));
         }
         return working
                 ? make("Progressing", true, "Applying", "the spec is being applied")
-                : make("Progressing", false, "Settled", "everything that can be done about the spec is done");
+                : make("Progressing", false, "Settled", "no changes are in progress");
     }
 
     Condition degraded(Optional<Health> health, List<Wait> waits) {
@@ -144,14 +152,14 @@ final class Conditions {
                 : make("Degraded", false, "NoRing", "the cluster has no ring yet");
     }
 
-    /** The cluster works, but perhaps not as its user expects. */
+    /** Returns the Warning condition: the cluster works, but possibly not as the user expects. */
     Condition warning(List<String> specProblems, Optional<Observation> world, List<Wait> waits) {
         List<String> reasons = new ArrayList<>();
         List<String> messages = new ArrayList<>();
         if (!specProblems.isEmpty()) {
             reasons.add("InvalidSpec");
-            messages.add("the spec is not valid and not acted on"
-                    + (world.isPresent() ? ", the last valid one stays in force: " : ": ")
+            messages.add("the spec is invalid and was not applied"
+                    + (world.isPresent() ? "; the last valid spec remains in effect: " : ": ")
                     + String.join("; ", specProblems));
         }
         waits.stream().filter(wait -> wait.has(Effect.WARNING)).forEach(wait -> {
@@ -163,22 +171,22 @@ final class Conditions {
             messages.add(
                     "read + write quorum (" + spec.readQuorum() + " + " + spec.writeQuorum()
                             + ") is not larger than replicationFactor (" + spec.replicationFactor()
-                            + "): reads at level eventual may miss acknowledged writes. Raise one of them, or read at level quorum");
+                            + "): reads at level eventual may miss acknowledged writes. Increase one of the quorums, or read at level quorum");
         });
         world.map(Observation::spec)
                 .filter(spec -> spec.ledByOne() && spec.writeQuorum() == 1 && spec.replicas() > 1)
                 .ifPresent(_ -> {
                     reasons.add("SingleCopyWrites");
                     messages.add(
-                            "spec.quorums.write is 1: a write is acknowledged when the leader alone holds it, so nobody takes over while the leader is down, and its last writes are lost with its disk. Raise it to 2 for both");
+                            "spec.quorums.write is 1: the leader acknowledges writes alone, so there is no failover while it is down, and losing its disk loses the latest writes. Set it to 2 to avoid both");
                 });
         world.map(Observation::spec).flatMap(Delays::of).ifPresent(delay -> {
             reasons.add("ReplicationDelayed");
-            messages.add("spec.faultInjection delays what followers get, by " + Delays.text(delay)
+            messages.add("spec.faultInjection delays replication to followers by " + Delays.text(delay)
                     + ". Remove it when the experiment is over");
         });
         return reasons.isEmpty()
-                ? make("Warning", false, "None", "nothing unusual")
+                ? make("Warning", false, "None", "no warnings")
                 : make("Warning", true, reasons.getFirst(), String.join(". ", messages));
     }
 
@@ -186,7 +194,7 @@ final class Conditions {
         return !spec.ledByOne() && spec.readQuorum() + spec.writeQuorum() <= spec.replicationFactor();
     }
 
-    /** The unchanged condition of the status before, if it had one. */
+    /** Returns the condition of this type from the previous status, if any. */
     Optional<Condition> kept(String type) {
         return before == null
                 ? Optional.empty()

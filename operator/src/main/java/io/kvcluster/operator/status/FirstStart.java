@@ -8,7 +8,10 @@ import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.util.Set;
 
-/** The seconds in which the members of a new cluster adopt the first ring, connect and elect leaders. No remedy is needed then. */
+/**
+ * Detects the startup phase in which the members of a new cluster adopt the first ring, connect and elect leaders. It
+ * needs no remedy.
+ */
 final class FirstStart {
     static final Problem STARTING =
             new Problem("Starting", "the members are adopting the first ring and connecting to each other");

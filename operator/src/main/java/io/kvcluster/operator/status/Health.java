@@ -16,11 +16,11 @@ import java.util.Optional;
 /**
  * The health of a cluster that has a ring.
  *
- * @param missing members that do not serve; a member that is about to join is not missing yet
- * @param underReplicated partitions of which a replica that reads ask is down
+ * @param missing members that are not serving, except reachable members that are joining
+ * @param underReplicated number of partitions with a read replica that is not serving
  * @param outage the reason why requests fail at a level that is in use; empty if all partitions serve
- * @param impairment a problem of members that are reachable
- * @param leader the member that takes all writes; empty while there is none, and when every member takes them
+ * @param impairment a problem of reachable members
+ * @param leader the single leader; empty if there is none or the cluster is leaderless
  */
 record Health(
         List<Member> missing,
@@ -84,7 +84,7 @@ record Health(
         return !world.isServing(member) && !(isJoining(member) && isHeard(world, member));
     }
 
-    /** A joining member gets its first ring in the pass after the one that wrote the ring. */
+    /** A joining member receives its first ring one reconciliation after the ring is written. */
     private static boolean isJoining(Member member) {
         return member.getState() == MemberState.JOINING;
     }

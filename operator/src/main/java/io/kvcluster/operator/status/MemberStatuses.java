@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The members of the ring, and the pods that are to become members. */
+/** Builds status.members from the ring members and the pods that will join. */
 final class MemberStatuses {
     private final Observation world;
     private final @Nullable KvClusterStatus before;
@@ -93,7 +93,7 @@ final class MemberStatuses {
                 null);
     }
 
-    /** The earlier status of a pod holds until the operator, just started, has heard of it or watched for long enough. */
+    /** After an operator restart, a pod keeps its previous liveness until it reports or times out. */
     private boolean live(String name, @Nullable MemberStatus old) {
         return isKept(name, old) || world.pod(name).map(PodView::isUp).orElse(false);
     }
@@ -105,15 +105,15 @@ final class MemberStatuses {
                 && world.pod(name).map(PodView::isUndecided).orElse(false);
     }
 
-    /** Whether a part of the earlier status is kept although it was not confirmed since the operator started. */
+    /** Returns whether any member's previous status is carried over unconfirmed since the operator started. */
     static boolean keepsAny(Observation world, @Nullable KvClusterStatus before) {
         MemberStatuses members = new MemberStatuses(world, before);
         return before != null && before.members().stream().anyMatch(old -> members.isKept(old.name(), old));
     }
 
     /**
-     * The time since when the member is up or down. A stopped cluster has none, so that its members get their full time to come
-     * back.
+     * Returns when the member's liveness last changed. Null in a stopped cluster, so that the replacement timer
+     * restarts on resume.
      */
     private @Nullable String since(boolean live, @Nullable MemberStatus old) {
         if (!live && world.spec().stopped()) {
@@ -128,7 +128,7 @@ final class MemberStatuses {
         return world.pod(pod).flatMap(PodView::address).orElse(null);
     }
 
-    /** The earlier status of a member, by its store: a store that is given up and the one in its place have the same name. */
+    /** Finds the previous status by store ID, because a replaced store and its replacement have the same name. */
     private @Nullable MemberStatus old(Member member) {
         MemberStatus named = old(member.getName());
         return before == null

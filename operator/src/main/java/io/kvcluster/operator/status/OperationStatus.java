@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The change of the ring that is under way. Its begin and its total amounts are kept in the status alone. */
+/**
+ * Builds status.operation, which describes the ring change in progress. Its start time and totals are stored only in
+ * the status.
+ */
 public final class OperationStatus {
     private static final double GIB = 1L << 30;
 
@@ -50,29 +53,29 @@ public final class OperationStatus {
     }
 
     /**
-     * The content of an event.
+     * The content of a Kubernetes event.
      *
-     * @param reason in CamelCase
+     * @param reason the CamelCase event reason
      */
     public record Announcement(String reason, String text) {}
 
     /**
-     * Operations that began or ended since the status before. A replacement ends when every partition has its copies again, even if
-     * the ring goes on with another operation: often the pods that come back.
+     * Returns events for operations that started or finished since the previous status. A replacement finishes when
+     * every partition is fully replicated, even if another operation follows, such as the rejoin of the returning pod.
      */
     public static List<Announcement> announcements(@Nullable Operation before, @Nullable Operation now, Instant time) {
         List<Announcement> announcements = new ArrayList<>();
         if (before != null && isReplacement(before) && (now == null || !isReplacement(now))) {
             announcements.add(new Announcement(
                     before.type() + "Done",
-                    "every partition has its copies again, without what was given up: " + effort(before, time)));
+                    "member replacement finished and all partitions are fully replicated: " + effort(before, time)));
         } else if (before != null && now == null) {
             announcements.add(new Announcement(
-                    before.type() + "Done", "the ring has " + before.goal() + ": " + effort(before, time)));
+                    before.type() + "Done", "rebalance finished with " + before.goal() + ": " + effort(before, time)));
         }
         if (now != null && (before == null || !before.goal().equals(now.goal()))) {
             announcements.add(new Announcement(
-                    now.type(), "the ring is on its way to " + now.goal() + "; status.operation tells how far"));
+                    now.type(), "rebalance started towards " + now.goal() + "; see status.operation for progress"));
         }
         return announcements;
     }
@@ -81,9 +84,9 @@ public final class OperationStatus {
         return operation.type().equals("Replace");
     }
 
-    /** Amounts and duration in words, as far as they are known. */
+    /** Formats the amount of data copied and, if known, the duration. */
     private static String effort(Operation operation, Instant end) {
-        String text = operation.copiesTotal() + " copies, about " + operation.bytesTotal() + " bytes";
+        String text = operation.copiesTotal() + " replicas copied, about " + operation.bytesTotal() + " bytes";
         if (operation.since() == null) {
             return text;
         }
@@ -95,10 +98,10 @@ public final class OperationStatus {
         return text + ", in " + seconds + " s" + rate;
     }
 
-    /** The operation in a sentence. */
+    /** Formats the operation for the Progressing condition. */
     static String text(Operation operation) {
         return operation.type() + " to " + operation.goal() + ": " + operation.copiesDone() + " of "
-                + operation.copiesTotal() + " copies made, " + operation.partitionsMoving() + " partitions move now"
-                + (operation.blockedBy() == null ? "" : "; next: " + operation.blockedBy());
+                + operation.copiesTotal() + " replicas copied, " + operation.partitionsMoving() + " partitions moving"
+                + (operation.blockedBy() == null ? "" : "; waiting for: " + operation.blockedBy());
     }
 }

@@ -117,7 +117,7 @@ final class OutageReport {
                                 : "make sure that these members run and reach each other")
                         + "; status.operation and status.blockedBy show the progress";
             case LEVEL_ALL -> "bring these members back, or set spec.defaultConsistency to Quorum";
-            case CLOCK_SKEW -> "fix time synchronization on the machines of these members";
+            case CLOCK_SKEW -> "fix time synchronization on the Kubernetes nodes of these members";
             case DISCONNECTED -> "check network policies and connectivity between the pods on the peer port";
             case SUSPECT ->
                 "keep all replicas running until anti-entropy repair has restored them. If a member is permanently lost and repair cannot finish, run "

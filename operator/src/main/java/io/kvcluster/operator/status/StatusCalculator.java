@@ -24,15 +24,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the status of a cluster from an observation and the waits of its plan. Pure. */
+/** Computes a cluster's status from an observation and the plan's waits. Pure. */
 public final class StatusCalculator {
     private static final String NEXT_CHECK = "within 10s, and whenever something changes";
 
     private StatusCalculator() {}
 
     /**
-     * @param working this pass did steps that bring the cluster nearer to its spec
-     * @param progress of the ring towards the spec
+     * @param working whether this reconciliation ran steps that move the cluster towards its spec
+     * @param progress progress of the ring towards the spec
      */
     public static KvClusterStatus of(Observation world, List<Wait> waits, boolean working, MoveProgress progress) {
         KvClusterStatus before = world.cluster().getStatus();
@@ -42,7 +42,7 @@ public final class StatusCalculator {
         List<MemberStatus> members = MemberStatuses.of(world, before);
         Conditions conditions = new Conditions(before, generation(world.cluster()), world.now());
         Optional<Operation> operation = OperationStatus.of(world, progress, before);
-        // An operator that has just started has heard of no node yet: the cluster's state did not change by that.
+        // A newly started operator has no node reports yet, which must not change the reported health.
         boolean keeps = MemberStatuses.keepsAny(world, before);
         int pods = (int)
                 world.pods().values().stream().filter(pod -> !pod.isLeaving()).count();
@@ -90,7 +90,7 @@ public final class StatusCalculator {
                 blockers(before, waits, world.now()));
     }
 
-    /** For a cluster whose spec is not valid and never was: there is nothing to observe. */
+    /** Returns the status of a cluster that has never had a valid spec. */
     public static KvClusterStatus invalid(KvCluster cluster, EffectiveSpec effectiveSpec, Instant now) {
         KvClusterStatus before = cluster.getStatus();
         Conditions conditions = new Conditions(before, generation(cluster), now);
@@ -129,7 +129,7 @@ public final class StatusCalculator {
                 .isPresent();
     }
 
-    /** Members that the operator hears of, for metrics. */
+    /** Returns the number of members that the operator can reach. */
     public static int liveMembers(KvClusterStatus status) {
         return (int) status.members().stream().filter(MemberStatus::live).count();
     }

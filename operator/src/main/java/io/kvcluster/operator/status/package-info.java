@@ -1,7 +1,8 @@
 /**
- * The status of a KvCluster: {@link io.kvcluster.operator.status.StatusCalculator} makes it from one observation and the waits of
- * its plan, and is the only writer of conditions and blockedBy. Times in it are those of changes, so a settled cluster has the same
- * status in each pass.
+ * Computes the KvCluster status. {@link io.kvcluster.operator.status.StatusCalculator} derives it, without I/O, from an
+ * observation and the plan's waits, and is the only source of conditions and blockedBy.
+ *
+ * <p>Timestamps record transitions, so the status of a settled cluster is identical in every reconciliation.
  */
 @NullMarked
 package io.kvcluster.operator.status;

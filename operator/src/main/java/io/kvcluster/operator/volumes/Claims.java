@@ -25,30 +25,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the volume claims of a cluster with its spec and its ring. Pure. */
+/** Compares a cluster's PVCs with its spec and ring. Pure. */
 public final class Claims {
     private static final String AT_ITS_OWN_TIME =
-            "the storage driver resizes it; until then the pod goes on with what it has. A driver that resizes only"
-                    + " detached volumes does it while spec.stopped is true";
+            "wait for the storage driver to resize it; the pod keeps running at the current size. If the driver resizes only detached volumes, set spec.stopped to true until it finishes";
 
     private Claims() {}
 
-    /** A claim that has to say whose data it holds. */
+    /** A PVC that lacks the cluster ID label. */
     public record Unlabelled(String claim, String clusterId) {}
 
     /** A PVC that lacks these annotations of {@link PruneProtection}. */
     public record Unprotected(String claim, Map<String, String> annotations) {}
 
-    /** A claim that is smaller than the spec wants. */
+    /** A PVC that requests less than spec.storage.size. */
     public record TooSmall(String claim, String uid, String from, String to) {}
 
-    /** The claim of a member that left the ring. */
+    /** The PVC of a member that has left the ring. */
     public record Unneeded(String claim, String uid) {}
 
-    /** A StatefulSet that would make new claims smaller than the spec wants them; the present ones are large enough. */
+    /** A StatefulSet whose PVC template is smaller than the spec, although its existing PVCs have been resized. */
     public record Outgrown(String from, String to) {}
 
-    /** Claims of members that do not carry the cluster's id yet: only where the pod reported the member's own store. */
+    /** Returns members' PVCs without a cluster ID, but only if the pod has reported the member's own store. */
     public static List<Unlabelled> unlabelled(Observation world) {
         List<Unlabelled> found = new ArrayList<>();
         for (Ring ring : world.ring().stream().toList()) {
@@ -83,7 +82,7 @@ public final class Claims {
                 .toList();
     }
 
-    /** Claims that ask for more than they have: their driver resizes them at its own time. */
+    /** Returns a wait for each PVC whose capacity is still below its request. */
     public static List<Wait> notResized(Observation world) {
         return inUse(world)
                 .filter(claim -> has(claim)
@@ -92,13 +91,16 @@ public final class Claims {
                 .map(claim -> new Wait(
                         Check.VOLUME_NOT_RESIZED,
                         "PersistentVolumeClaim/" + claim.getMetadata().getName(),
-                        "it asks for " + requested(claim) + " and has "
+                        claim.getMetadata().getName() + " requests " + requested(claim) + " but its capacity is "
                                 + has(claim).orElseThrow() + told(claim),
                         isRefusedInUse(claim) ? remedyOfRefusal(world, claim) : AT_ITS_OWN_TIME))
                 .toList();
     }
 
-    /** The driver answered FAILED_PRECONDITION, by which CSI means that it does not resize a volume in use. */
+    /**
+     * Returns whether the driver returned FAILED_PRECONDITION, the CSI code for a volume that cannot be resized while
+     * in use.
+     */
     private static boolean isRefusedInUse(PersistentVolumeClaim claim) {
         return claim.getStatus().getConditions().stream()
                 .anyMatch(condition -> "ControllerResizeError".equals(condition.getType())
@@ -107,17 +109,17 @@ public final class Claims {
 
     private static String remedyOfRefusal(Observation world, PersistentVolumeClaim claim) {
         String pod = Names.podOfClaim(claim.getMetadata().getName());
-        return "the storage driver resizes detached volumes only, which it does while spec.stopped is true"
+        return "the storage driver resizes only detached volumes, so set spec.stopped to true until it finishes"
                 + (world.spec().replicationFactor() == 1
                         ? ""
-                        : ". Or give each pod a new volume, one pod at a time, " + renewal(pod));
+                        : ". Or replace the volumes one pod at a time, " + renewal(pod));
     }
 
-    /** How a member gets a new volume while the others serve; for messages. */
+    /** Returns the part of a remedy that explains how to replace a member's volume. */
     public static String renewal(String pod) {
-        return "while every other member serves: kubectl delete pvc " + Names.claim(pod)
+        return "while all other members are serving: kubectl delete pvc " + Names.claim(pod)
                 + " --wait=false, then kubectl delete pod " + pod
-                + ". That deletes its copy; it comes back empty and gets its copies from the others";
+                + ". This deletes the pod's replicas; it restarts empty and copies them from the other members";
     }
 
     private static String told(PersistentVolumeClaim claim) {
@@ -134,7 +136,7 @@ public final class Claims {
                 .map(Quantity::toString);
     }
 
-    /** Claims that were deleted while their pods run: the data on them is still needed, and is lost when the pod ends. */
+    /** Returns a warning for each PVC that was deleted while its pod runs. The data is lost when the pod stops. */
     public static List<Wait> deleted(Observation world) {
         return world.pods().values().stream()
                 .filter(pod -> !pod.isLeaving() && world.losesVolume(pod.name()))
@@ -152,20 +154,20 @@ public final class Claims {
                 Check.CLAIM_DELETED,
                 "PersistentVolumeClaim/" + claim.getMetadata().getName(),
                 claim.getMetadata().getName() + " was deleted while " + pod
-                        + " runs on it: its data goes when the pod ends, so the operator does not restart it"
-                        + (only ? "; there is no other copy" : ""),
+                        + " is using it: the data is lost when the pod stops, so the operator does not restart it"
+                        + (only ? "; there is no other replica" : ""),
                 (volume == null
-                                ? "copy the data"
+                                ? "back up the data"
                                 : "to keep the volume: kubectl patch pv " + volume
                                         + " -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'")
                         + (only
                                 ? ""
-                                : "; if its copy may go, delete the pod, one at a time and only while every other member"
-                                        + " serves: it comes back empty and gets its copies from them"));
+                                : "; to discard its replicas instead, delete the pod while all other members are serving, one pod at a time. It restarts empty and copies the data from them"));
     }
 
     /**
-     * Only when each claim of its pods asks for that size already: new volumes are never larger than present ones that cannot grow.
+     * Reports an undersized PVC template only after all the StatefulSet's PVCs request the new size, so that new
+     * volumes are never larger than existing ones that cannot be resized.
      */
     public static Optional<Outgrown> outgrown(Observation world, StatefulSet set) {
         String wanted = world.spec().storage().size();
@@ -185,19 +187,19 @@ public final class Claims {
                 .filter(claim -> isOf(world, claim));
     }
 
-    /** A claim to be deleted, where the spec says that such claims go. The first; they go one after the other. */
+    /** Returns the next PVC to delete under the Delete reclaim policy. PVCs are deleted one at a time. */
     public static Optional<Unneeded> unneeded(Observation world) {
         return ofThoseWhoLeft(world, ReclaimPolicy.DELETE);
     }
 
-    /** A claim to be set aside, where the spec says so. */
+    /** Returns the next PVC to quarantine under the Quarantine reclaim policy. */
     public static Optional<Unneeded> toQuarantine(Observation world) {
         return ofThoseWhoLeft(world, ReclaimPolicy.QUARANTINE);
     }
 
     /**
-     * The claim of a pod that was drained and is gone: its store is in no ring, and no StatefulSet would start a pod on it. A
-     * quarantined claim stays, whatever the spec says by now: a human decides about it.
+     * Finds a drained PVC whose store has left the ring and on which no StatefulSet would start a pod. Quarantined PVCs
+     * are left to the administrator, whatever the current policy.
      */
     private static Optional<Unneeded> ofThoseWhoLeft(Observation world, ReclaimPolicy policy) {
         if (world.spec().storage().reclaim() != policy || world.ring().isEmpty()) {
@@ -224,7 +226,7 @@ public final class Claims {
         return !wanted && !there && !named && world.statefulSets().stream().noneMatch(set -> mayStart(set, claim));
     }
 
-    /** As far as is known: a controller that has not seen the smaller number yet may start it once more. */
+    /** A controller that has not observed the scale-down yet may still recreate the pod. */
     private static boolean mayStart(StatefulSet set, String claim) {
         String prefix = Names.claim(set.getMetadata().getName()) + "-";
         boolean its = claim.startsWith(prefix)
@@ -240,21 +242,22 @@ public final class Claims {
         return label(claim, Labels.QUARANTINED) != null;
     }
 
-    /** A claim of that pod is set aside: a human has to release it before the pod starts on it. */
+    /** Returns a wait if the pod's PVC is quarantined. */
     public static Optional<Wait> setAside(Observation world, String pod) {
         return ofPod(world, pod)
                 .filter(Claims::isQuarantined)
                 .map(claim -> new Wait(
                         Check.QUARANTINED_VOLUME,
                         "PersistentVolumeClaim/" + claim.getMetadata().getName(),
-                        pod + " is to start, but the volume that a member left behind is quarantined",
-                        "use it again: kubectl label pvc " + claim.getMetadata().getName() + " " + Labels.QUARANTINED
-                                + "- ; or set spec.replicas back; or delete the claim with what is on it"));
+                        pod + " cannot start because its volume, left by a former member, is quarantined",
+                        "to reuse it, run kubectl label pvc "
+                                + claim.getMetadata().getName() + " " + Labels.QUARANTINED
+                                + "- ; or revert spec.replicas; or delete the PVC and its data"));
     }
 
     /**
-     * Claims of an earlier cluster: a human has to release them before pods use them again. The claim of a member that left is not
-     * among them: it holds no data and stops only the pod of its own name.
+     * Returns a wait if a PVC of an earlier cluster is quarantined, which blocks all pods. A drained PVC is excluded:
+     * it holds no data and blocks only its own pod.
      */
     public static Optional<Wait> quarantined(Observation world) {
         return world.claims().stream()
@@ -263,21 +266,22 @@ public final class Claims {
                 .map(claim -> new Wait(
                         Check.QUARANTINED_VOLUME,
                         "PersistentVolumeClaim/" + claim.getMetadata().getName(),
-                        "the volume of an earlier cluster of this name is quarantined, no pods are started on it",
-                        "use it again: kubectl label pvc " + claim.getMetadata().getName() + " " + Labels.QUARANTINED
-                                + "- ; or delete the claim and its data"));
+                        "no pods are started because a volume of an earlier cluster with this name is quarantined",
+                        "to reuse it, run kubectl label pvc "
+                                + claim.getMetadata().getName() + " " + Labels.QUARANTINED
+                                + "- ; or delete the PVC and its data"));
     }
 
     public static @Nullable String clusterId(PersistentVolumeClaim claim) {
         return label(claim, Labels.CLUSTER_ID);
     }
 
-    /** The store that was drained on it. */
+    /** Returns the store ID in the PVC's drained label. */
     public static Optional<String> drained(PersistentVolumeClaim claim) {
         return Optional.ofNullable(label(claim, Labels.DRAINED));
     }
 
-    /** The claim of that pod says of that very store that it was drained. */
+    /** Returns whether the pod's PVC is labelled as drained for this store. */
     public static boolean isDrained(Observation world, String pod, String storeId) {
         return ofPod(world, pod)
                 .flatMap(Claims::drained)
@@ -295,7 +299,7 @@ public final class Claims {
                 .anyMatch(pod -> Names.claim(pod).equals(claim.getMetadata().getName()));
     }
 
-    /** The claim on which a pod of that name stores its data. */
+    /** Returns the pod's data PVC. */
     public static Optional<PersistentVolumeClaim> ofPod(Observation world, String pod) {
         return claim(world, Names.claim(pod));
     }

@@ -9,28 +9,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides what happens to the claims of a deleted cluster. Pure. */
+/** Applies the reclaim policy to the PVCs of a deleted cluster. Pure. */
 public final class Reclaim {
     private Reclaim() {}
 
-    /** When a claim was quarantined, as a label value, which may not have colons. */
+    /** Formats a quarantine time as a label value, which cannot contain colons. */
     public static String stamp(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
     }
 
-    /** The treatment of one claim. */
+    /** An action on one PVC. */
     public sealed interface Action {
         String claim();
     }
 
     public record Delete(String claim) implements Action {}
 
-    /** Kept, with a label more. */
+    /** Keeps the PVC and adds a label. */
     public record Label(String claim, String key, String value) implements Action {}
 
     /**
-     * @param clusterId of the ring, if there ever was one: written on claims that a crash left without it
-     * @param stamp marks when a claim was quarantined; a label value
+     * @param clusterId the ring's cluster ID, if any; added to PVCs that a crash left unlabelled
+     * @param stamp the quarantine time, as a label value
      */
     public static List<Action> actions(
             ReclaimPolicy policy, List<PersistentVolumeClaim> claims, Optional<String> clusterId, String stamp) {

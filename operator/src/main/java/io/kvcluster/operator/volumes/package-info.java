@@ -1,7 +1,9 @@
 /**
- * Volume claims (ADR 23): {@link io.kvcluster.operator.volumes.Claims} finds those that have to be labelled, to grow, or to go
- * after their member left; {@link io.kvcluster.operator.volumes.Reclaim} decides about those of a deleted cluster. Claims have no
- * owner: they outlive the cluster unless the spec says otherwise.
+ * PVC lifecycle decisions (ADR 23), free of I/O. {@link io.kvcluster.operator.volumes.Claims} finds PVCs to label,
+ * resize or reclaim after their member has left. {@link io.kvcluster.operator.volumes.Reclaim} handles the PVCs of a
+ * deleted cluster.
+ *
+ * <p>PVCs have no owner reference, so they outlive the cluster unless the reclaim policy deletes them.
  */
 @NullMarked
 package io.kvcluster.operator.volumes;

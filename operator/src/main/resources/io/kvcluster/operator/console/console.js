@@ -1,21 +1,21 @@
 'use strict';
-// Asks the operator each second and draws what it answers. Every text comes in by textContent: nothing that a cluster is called is markup.
+// Polls the operator every second and renders the response. All text is inserted as text nodes, never as markup.
 
-const PERIOD = 1000; // between two looks, ms
-const PATIENCE = 4000; // for an answer, ms
+const POLL_INTERVAL_MS = 1000;
+const REQUEST_TIMEOUT_MS = 4000;
 const MOVES_LISTED = 24;
 
 const $ = id => document.getElementById(id);
 const SVG = 'http://www.w3.org/2000/svg';
 
-let chosen = named(); // namespace/name
-let ring = null; // of the cluster shown: {key, epoch, table}
-let drawn = ''; // what the picture shows, so that it is drawn only when it changes
-let found = null; // {partition} of the key that was looked for
-let lastGood = null; // when the operator last answered
+let chosen = clusterFromUrl(); // namespace/name
+let ring = null; // ring of the selected cluster: {key, epoch, table}
+let drawn = ''; // state of the last ring drawing, to skip unchanged redraws
+let found = null; // {partition} of the key that was looked up
+let lastGood = null; // time of the last successful poll
 
-/** What the address says. */
-function named() {
+/** Returns the cluster selected in the URL fragment. */
+function clusterFromUrl() {
   try {
     return decodeURIComponent(location.hash.slice(1));
   } catch (e) {
@@ -23,20 +23,20 @@ function named() {
   }
 }
 
-// --- asking
+// --- polling
 
-async function ask(path) {
+async function getJson(path) {
   let answer;
   try {
-    answer = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(PATIENCE) });
+    answer = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
   } catch (e) {
-    throw { away: true, detail: 'no answer' };
+    throw { away: true, detail: 'no response' };
   }
   let body;
   try {
     body = await answer.json();
   } catch (e) {
-    throw { away: true, detail: 'answer ' + answer.status + ' without JSON' };
+    throw { away: true, detail: 'response ' + answer.status + ' is not JSON' };
   }
   if (!answer.ok) throw body;
   return body;
@@ -44,9 +44,9 @@ async function ask(path) {
 
 const path = key => 'clusters/' + key.split('/').map(encodeURIComponent).join('/');
 
-async function look() {
-  const list = (await ask('clusters')).clusters.map(each => each.namespace + '/' + each.cluster);
-  choices(list);
+async function fetchCluster() {
+  const list = (await getJson('clusters')).clusters.map(each => each.namespace + '/' + each.cluster);
+  updateClusterList(list);
   if (list.length === 0) {
     return null;
   }
@@ -55,36 +55,36 @@ async function look() {
     $('clusters').value = chosen;
   }
   const key = chosen;
-  const cluster = await ask(path(key));
+  const cluster = await getJson(path(key));
   if (cluster.ringEpoch === 0) {
     ring = null;
   } else if (ring === null || ring.key !== key || ring.epoch !== cluster.ringEpoch) {
-    const table = await ask(path(key) + '/ring');
+    const table = await getJson(path(key) + '/ring');
     ring = { key, epoch: table.epoch, table };
   }
   return cluster;
 }
 
-async function round() {
+async function poll() {
   try {
-    const cluster = await look();
+    const cluster = await fetchCluster();
     lastGood = new Date();
     if (cluster === null) {
       $('main').hidden = true;
-      life('live', 'live');
-      notice('This operator looks after no KvCluster yet.', true);
+      setStatus('live', 'live');
+      notice('This operator does not manage any KvCluster yet.', true);
     } else {
       show(cluster);
     }
   } catch (problem) {
-    trouble(problem);
+    showError(problem);
   }
-  setTimeout(round, PERIOD);
+  setTimeout(poll, POLL_INTERVAL_MS);
 }
 
-// --- how things are
+// --- connection status
 
-function life(kind, text) {
+function setStatus(kind, text) {
   document.body.className = kind;
   $('lifeText').textContent = text;
 }
@@ -95,26 +95,26 @@ function notice(text, mild) {
   if ($('notice').textContent !== text) $('notice').textContent = text;
 }
 
-function trouble(problem) {
+function showError(problem) {
   if (problem.reason === 'STANDBY') {
     $('main').hidden = true;
-    life('old', 'standby');
-    notice('This replica of the operator waits. ' + (problem.leader
-      ? 'Pod ' + problem.leader + ' leads: kubectl port-forward pod/' + problem.leader + ' 8080'
-      : 'Nobody is known to lead.'), true);
+    setStatus('old', 'standby');
+    notice('This operator replica is a standby. ' + (problem.leader
+      ? 'Pod ' + problem.leader + ' is the leader: kubectl port-forward pod/' + problem.leader + ' 8080'
+      : 'No leader is known yet.'), true);
     return;
   }
   if (problem.reason === 'CLUSTER_NOT_FOUND') {
-    ring = null; // it was deleted between two questions
+    ring = null; // it was deleted between two requests
     return;
   }
-  life('away', problem.away ? 'operator away' : 'no answer');
-  notice((problem.away ? 'The operator does not answer' : problem.detail || String(problem))
-    + (lastGood ? '; what is shown is of ' + lastGood.toLocaleTimeString() + '.' : '.')
-    + (problem.away ? ' Storage nodes serve on without it.' : ''), false);
+  setStatus('away', problem.away ? 'operator unreachable' : 'no response');
+  notice((problem.away ? 'The operator is not responding' : problem.detail || String(problem))
+    + (lastGood ? '; showing data from ' + lastGood.toLocaleTimeString() + '.' : '.')
+    + (problem.away ? ' Storage nodes keep serving without it.' : ''), false);
 }
 
-function choices(list) {
+function updateClusterList(list) {
   const select = $('clusters');
   const had = [...select.options].map(option => option.value);
   $('which').hidden = list.length < 2;
@@ -127,7 +127,7 @@ function choices(list) {
   select.value = list.includes(chosen) ? chosen : list[0] || '';
 }
 
-// --- showing
+// --- rendering
 
 function make(tag, className, ...inside) {
   const element = document.createElement(tag);
@@ -158,11 +158,11 @@ function show(cluster) {
   $('main').hidden = false;
   document.title = cluster.cluster + ': ' + cluster.phase + ' – kvcluster';
   if (cluster.stale) {
-    life('old', 'stale');
-    notice('What is shown may be over: ' + cluster.staleBecause + '. The operator last looked '
+    setStatus('old', 'stale');
+    notice('This data may be out of date: ' + cluster.staleBecause + '. Last observed at '
       + new Date(cluster.observedAt).toLocaleTimeString() + '.', true);
   } else {
-    life('live', 'live, ' + new Date(now).toLocaleTimeString());
+    setStatus('live', 'live, ' + new Date(now).toLocaleTimeString());
     notice('', true);
   }
   facts(cluster);
@@ -182,9 +182,9 @@ function facts(cluster) {
   $('facts').replaceChildren(
     fact(cluster.namespace + '/' + cluster.cluster, cluster.phase, cluster.phase === 'Ready' ? 'good' : 'warn'),
     fact('members up', up + ' of ' + members.length, up === members.length ? 'good' : 'bad'),
-    fact('epoch of the ring', cluster.ringEpoch),
+    fact('ring epoch', cluster.ringEpoch),
     fact('partitions', cluster.partitions),
-    fact('copies', cluster.replicationFactor ?? '–'),
+    fact('replication factor', cluster.replicationFactor ?? '–'),
     fact('read/write quorum', cluster.quorums ?? '–'),
     fact('under-replicated', cluster.underReplicatedPartitions, cluster.underReplicatedPartitions ? 'bad' : 'good'),
     fact('moving', cluster.movesInAll));
@@ -194,7 +194,7 @@ function blockers(list, now) {
   $('blocked').hidden = list.length === 0;
   $('blockers').replaceChildren(...list.map(each => make('li', '',
     make('b', '', each.check), each.object + ': ' + each.message,
-    make('div', 'quiet', (each.since ? 'for ' + ago(each.since, now) + '; ' : '') + 'ends with: ' + each.remedy))));
+    make('div', 'quiet', (each.since ? 'for ' + ago(each.since, now) + '; ' : '') + 'remedy: ' + each.remedy))));
 }
 
 /** One hue for each zone, shades of it for its members; without zones a hue for each member. */
@@ -229,11 +229,11 @@ function members(cluster, colours, now) {
       cell('', kinds[node.status], node.status, make('small', '', node.since ? 'for ' + ago(node.since, now) : '')),
       cell('State', node.state === 'NORMAL' ? '' : 'warn', node.state,
         make('small', '', node.phase && node.phase !== 'SERVING' ? node.phase + (node.phaseMessage ? ': ' + node.phaseMessage : '') : '')),
-      cell('Partitions', 'n', String(node.partitions), make('small', '', 'first of ' + node.primaryPartitions)),
+      cell('Partitions', 'n', String(node.partitions), make('small', '', 'primary for ' + node.primaryPartitions)),
       cell('Leads', 'n', node.leads === undefined ? '–' : String(node.leads),
         make('small', '', node.lag ? node.lag + ' entries behind' : '')),
       cell('Epoch', 'n' + (behind ? ' warn' : ''), String(node.ringEpoch)),
-      cell('Heard', 'n', ago(node.lastHeartbeat, now)),
+      cell('Last heartbeat', 'n', ago(node.lastHeartbeat, now)),
       cell('Keys', 'n', node.keys === undefined ? '–' : node.keys.toLocaleString()),
       cell('Disk free', 'n', size(node.diskFreeBytes)));
     row.dataset.member = node.name;
@@ -242,12 +242,12 @@ function members(cluster, colours, now) {
   }));
 }
 
-/** Who leaves and who joins; a move that changes no member changes quorums. */
-function whither(move) {
+/** Describes the replicas that a move removes and adds. A move with the same members changes only quorums. */
+function describeMove(move) {
   const leave = move.from.filter(name => !move.to.includes(name));
   const join = move.to.filter(name => !move.from.includes(name));
-  if (leave.length + join.length === 0) return move.from.join(', ') + ' with other quorums';
-  return (leave.join(', ') || 'one more') + ' → ' + (join.join(', ') || 'one less');
+  if (leave.length + join.length === 0) return move.from.join(', ') + ' (quorum change)';
+  return (leave.join(', ') || 'added') + ' → ' + (join.join(', ') || 'removed');
 }
 
 function operation(under, now) {
@@ -259,8 +259,8 @@ function operation(under, now) {
   const bar = box.querySelector('progress');
   bar.max = Math.max(1, under.copiesTotal);
   bar.value = under.copiesDone;
-  box.querySelector('p').textContent = under.copiesDone + ' of ' + under.copiesTotal + ' copies, about ' + size(under.bytesLeft) + ' left'
-    + (under.since ? '; for ' + ago(under.since, now) : '') + (under.blockedBy ? '; waits: ' + under.blockedBy : '');
+  box.querySelector('p').textContent = under.copiesDone + ' of ' + under.copiesTotal + ' replicas copied, about ' + size(under.bytesLeft) + ' left'
+    + (under.since ? '; for ' + ago(under.since, now) : '') + (under.blockedBy ? '; waiting for: ' + under.blockedBy : '');
 }
 
 function moves(cluster) {
@@ -268,11 +268,11 @@ function moves(cluster) {
   const phases = {};
   cluster.moves.forEach(move => { phases[move.phase] = (phases[move.phase] || 0) + 1; });
   const counted = Object.entries(phases).map(([phase, n]) => n + ' ' + phase).join(', ');
-  $('movesText').textContent = all === 0 ? 'No partition moves.'
-    : all + (all === 1 ? ' partition moves' : ' partitions move')
+  $('movesText').textContent = all === 0 ? 'No partitions are moving.'
+    : all + (all === 1 ? ' partition is moving' : ' partitions are moving')
       + (all > cluster.moves.length ? '; of the first ' + cluster.moves.length : '') + ': ' + counted + '.';
   const listed = cluster.moves.slice(0, MOVES_LISTED).map(move => make('li', '',
-    make('b', '', move.partition), move.phase, make('div', 'quiet', whither(move))));
+    make('b', '', move.partition), move.phase, make('div', 'quiet', describeMove(move))));
   if (all > listed.length) listed.push(make('li', 'quiet', 'and ' + (all - listed.length) + ' more'));
   $('moves').replaceChildren(...listed);
 }
@@ -322,45 +322,45 @@ function draw(cluster, colours) {
   drawn = state;
   if (ring === null) {
     $('ring').replaceChildren(label('no ring yet', 5, 'small'));
-    $('ringText').textContent = 'The first ring is made when every pod has told its store.';
+    $('ringText').textContent = 'The first ring is created when every pod has reported its store.';
     return;
   }
   const names = new Map(ring.table.members.map(member => [member.index, member.name]));
   const partitions = ring.table.partitions;
-  const turn = 2 * Math.PI / partitions.length;
+  const sectorAngle = 2 * Math.PI / partitions.length;
   const parts = [];
   partitions.forEach((partition, p) => {
     const group = document.createElementNS(SVG, 'g');
     const holders = partition.replicas.map(index => names.get(index));
     const band = (R_OUT - R_IN) / holders.length;
-    holders.forEach((name, i) => group.append(sector(p * turn, (p + 1) * turn, R_OUT - (i + 1) * band, R_OUT - i * band,
+    holders.forEach((name, i) => group.append(sector(p * sectorAngle, (p + 1) * sectorAngle, R_OUT - (i + 1) * band, R_OUT - i * band,
       status.get(name) === 'UP' ? '' : 'down', colours.get(name))));
     let text = 'partition ' + p + ': ' + holders.join(', ');
     if (partition.move) {
-      group.append(sector(p * turn, (p + 1) * turn, R_OUT + 3, R_OUT + 11, 'move'));
+      group.append(sector(p * sectorAngle, (p + 1) * sectorAngle, R_OUT + 3, R_OUT + 11, 'move'));
       text += '; ' + partition.move.phase + ' to ' + partition.move.replicas.map(index => names.get(index)).join(', ');
     }
     parts.push(titled(group, text));
   });
   if (found && found.key === ring.key && found.partition < partitions.length) {
-    parts.push(sector(found.partition * turn, (found.partition + 1) * turn, R_IN, R_OUT + 12, 'found'));
+    parts.push(sector(found.partition * sectorAngle, (found.partition + 1) * sectorAngle, R_IN, R_OUT + 12, 'found'));
   }
   parts.push(label(String(ring.epoch), 4), label('epoch', 26, 'small'), label(partitions.length + ' partitions', -34, 'small'));
   $('ring').replaceChildren(...parts);
   const down = [...status].filter(([, each]) => each !== 'UP').map(([name]) => name);
-  $('ringText').textContent = 'One sector for each partition, one band for each replica, the primary outside.'
-    + (down.length ? ' Grey with a red edge: ' + down.join(', ') + '.' : '')
-    + (cluster.movesInAll ? ' Outer marks: partitions that move.' : '');
+  $('ringText').textContent = 'Each sector is a partition and each band is a replica; the primary is outermost.'
+    + (down.length ? ' Not up (grey with a red edge): ' + down.join(', ') + '.' : '')
+    + (cluster.movesInAll ? ' Outer marks: moving partitions.' : '');
 }
 
-// --- what people do
+// --- user input
 
 $('clusters').addEventListener('change', event => {
   location.hash = encodeURIComponent(event.target.value);
 });
 
 addEventListener('hashchange', () => {
-  chosen = named();
+  chosen = clusterFromUrl();
   $('clusters').value = chosen;
   found = null;
   $('found').textContent = '';
@@ -370,16 +370,16 @@ $('find').addEventListener('submit', async event => {
   event.preventDefault();
   const key = chosen;
   try {
-    const mapping = await ask(path(key) + '/mapping?key=' + encodeURIComponent($('key').value));
+    const mapping = await getJson(path(key) + '/mapping?key=' + encodeURIComponent($('key').value));
     found = { key, partition: mapping.partition };
     const names = list => list.map(node => node.name + (node.status === 'UP' ? '' : ' (' + node.status + ')')).join(', ');
     $('found').textContent = 'Partition ' + mapping.partition + ': ' + names(mapping.replicas)
       + (mapping.move ? '; ' + mapping.move.phase + ' to ' + names(mapping.move.replicas) : '')
-      + (mapping.leader ? '; ' + mapping.leader + ' leads since term ' + mapping.term : '');
+      + (mapping.leader ? '; ' + mapping.leader + ' is the leader in term ' + mapping.term : '');
   } catch (problem) {
     found = null;
     $('found').textContent = problem.detail || String(problem);
   }
 });
 
-round();
+poll();

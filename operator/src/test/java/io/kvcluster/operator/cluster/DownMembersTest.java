@@ -167,7 +167,7 @@ class DownMembersTest {
         stage.run();
         assertThat(stage.ring().epoch()).isEqualTo(1);
         assertThat(stage.waits()).containsExactly("OperatorCutOff Pod/demo-1");
-        assertThat(stage.why()).contains("demo-0 does");
+        assertThat(stage.why()).contains("demo-0 can reach it");
         assertThat(stage.heard("demo-1").run().waits()).isEmpty();
     }
 

@@ -32,7 +32,7 @@ class OperatorUpgradeTest {
         Stage stage = Stage.settled(THREE).run();
         stage.done.clear();
         stage.operatorRestarts().run();
-        assertThat(stage.done).allMatch(step -> step.startsWith("gives the ring"), "only the ring is given once more");
+        assertThat(stage.done).allMatch(step -> step.startsWith("push ring epoch"), "only the ring is given once more");
     }
 
     @ParameterizedTest

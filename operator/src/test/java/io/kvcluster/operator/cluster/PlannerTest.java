@@ -471,7 +471,7 @@ class PlannerTest {
         World world =
                 World.settled(SPEC).withSpec("{replicas: 3, image: 'node:2', podTemplate: {spec: {nonsense: 1}}}");
         assertThat(world.observe().effectiveSpec().problems())
-                .containsExactly("spec.podTemplate.spec.nonsense is no field of a pod template");
+                .containsExactly("spec.podTemplate.spec.nonsense is not a pod template field");
         assertThat(new Planner(PodSettings.of(IMAGE)).plan(world.observe()).isSettled())
                 .isTrue();
     }

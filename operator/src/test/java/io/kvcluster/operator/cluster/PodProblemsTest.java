@@ -54,9 +54,22 @@ class PodProblemsTest {
         }
         assertThat(troubles(world)).singleElement().satisfies(wait -> {
             assertThat(wait.object()).isEqualTo("Pod/demo-0");
-            assertThat(wait.why()).contains("and 2 more", "node:9.9-typo");
+            assertThat(wait.why())
+                    .isEqualTo("demo-0 and 2 more: failed to pull image node:9.9-typo (ImagePullBackOff):"
+                            + " Back-off pulling image of demo-0");
             assertThat(wait.remedy()).contains("spec.image");
         });
+    }
+
+    @Test
+    void anImagePullFailureKeepsTheKubeletsReasonAndMessage() {
+        World world = container(
+                World.started(SPEC), "demo-1", waiting("ErrImagePull", "pull access denied for node:9.9-typo"));
+        assertThat(troubles(world))
+                .singleElement()
+                .extracting(Wait::why)
+                .isEqualTo("demo-1: failed to pull image node:9.9-typo (ErrImagePull):"
+                        + " pull access denied for node:9.9-typo");
     }
 
     @Test
@@ -92,7 +105,7 @@ class PodProblemsTest {
         assertThat(troubles(world))
                 .singleElement()
                 .satisfies(wait -> assertThat(wait.why())
-                        .endsWith("exit code 4, its last words: this store belongs to another cluster"));
+                        .endsWith("exited with code 4, last output: this store belongs to another cluster"));
     }
 
     @Test

@@ -43,7 +43,7 @@ class RecoveryTest {
             confirm(stage, confirmation);
 
             assertRebuilt(stage, 2);
-            assertThat(stage.done).anyMatch(step -> step.startsWith("forces a recovery with the ring of epoch 2"));
+            assertThat(stage.done).anyMatch(step -> step.startsWith("apply a forced recovery at ring epoch 2"));
             assertThat(stage.world
                             .observe()
                             .ringMap()

@@ -40,7 +40,7 @@ class ScaleTest {
         assertSettled(stage, 6, 3);
         assertThat(stage.marks()).isEmpty();
         assertThat(stage.status().operation()).isNull();
-        int grown = indexOf(stage, "updates StatefulSet/demo");
+        int grown = indexOf(stage, "update StatefulSet/demo");
         assertThat(grown).isLessThan(indexOf(stage, "demo-3 joins with store " + stage.storeOf("demo-3")));
     }
 
@@ -50,7 +50,7 @@ class ScaleTest {
         Stage stage = Stage.settled(THREE).want(SIX).run();
         int begun = indexOf(stage, "begins to move");
         List<String> given = stage.done.subList(begun, stage.done.size()).stream()
-                .filter(step -> step.startsWith("gives the ring"))
+                .filter(step -> step.startsWith("push ring epoch"))
                 .limit(2)
                 .toList();
         assertThat(given.getFirst()).endsWith(" to demo-3, demo-4, demo-5");
@@ -64,8 +64,8 @@ class ScaleTest {
         assertThat(stage.marks()).containsOnlyKeys("data-demo-3", "data-demo-4", "data-demo-5");
         assertThat(stage.world.all(PersistentVolumeClaim.class)).as("retained").hasSize(6);
         int left = indexOf(stage, "is drained and leaves the ring");
-        assertThat(indexOf(stage, "marks PersistentVolumeClaim/data-demo-5")).isLessThan(left);
-        assertThat(left).isLessThan(indexOf(stage, "shrinks StatefulSet/demo from 6 to 3"));
+        assertThat(indexOf(stage, "mark PersistentVolumeClaim/data-demo-5")).isLessThan(left);
+        assertThat(left).isLessThan(indexOf(stage, "scale down StatefulSet/demo from 6 to 3"));
     }
 
     @Test
@@ -292,7 +292,7 @@ class ScaleTest {
         stage.want("{replicas: 4, partitions: 32}").run();
         assertThat(stage.ring().epoch()).isEqualTo(1);
         assertThat(stage.waits()).containsExactly("NoRoom Pod/demo-3");
-        assertThat(stage.why()).contains("has 1000 free");
+        assertThat(stage.why()).contains("has only 1000 bytes free");
     }
 
     @Test
@@ -332,7 +332,7 @@ class ScaleTest {
         assertThat(stage.members()).contains("demo-3 LEAVING");
         assertThat(stage.ring().partitionsOf(stage.storeOf("demo-3"))).isEmpty();
         assertThat(stage.pods()).as("unknown is not drained").hasSize(4);
-        assertThat(stage.why()).contains("demo-3 is not heard");
+        assertThat(stage.why()).contains("demo-3 is unreachable");
         assertSettled(stage.heard("demo-3").run(), 3, 3);
     }
 

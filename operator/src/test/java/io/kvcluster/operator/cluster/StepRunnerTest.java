@@ -165,7 +165,7 @@ class StepRunnerTest {
                         .build());
         assertThat(run(plan())).singleElement().satisfies(wait -> {
             assertThat(wait.name()).isEqualTo("RestartPodFailed");
-            assertThat(wait.why()).contains("restarts Pod/demo-0", "no right to evict pods");
+            assertThat(wait.why()).contains("failed to restart Pod/demo-0", "no right to evict pods");
         });
     }
 

@@ -32,10 +32,10 @@ class VolumesTest {
         Stage stage = Stage.settled(THREE).want(LARGER).run();
         assertGrown(stage, 3);
         assertThat(stage.started).isEmpty();
-        assertThat(stage.done.indexOf("grows PersistentVolumeClaim/data-demo-2 from 10Gi to 20Gi"))
-                .isBetween(0, indexOf(stage, "makes StatefulSet/demo anew"));
-        assertThat(indexOf(stage, "makes StatefulSet/demo anew"))
-                .isLessThan(indexOf(stage, "creates StatefulSet/demo"));
+        assertThat(stage.done.indexOf("resize PersistentVolumeClaim/data-demo-2 from 10Gi to 20Gi"))
+                .isBetween(0, indexOf(stage, "recreate StatefulSet/demo"));
+        assertThat(indexOf(stage, "recreate StatefulSet/demo"))
+                .isLessThan(stage.done.indexOf("create StatefulSet/demo"));
         assertThat(stage.ring().epoch()).isEqualTo(1);
     }
 
@@ -45,7 +45,7 @@ class VolumesTest {
         stage.done.clear();
         stage.want(SIX_LARGER).run();
         assertGrown(stage, 6);
-        assertThat(stage.done).noneMatch(step -> step.startsWith("grows"));
+        assertThat(stage.done).noneMatch(step -> step.startsWith("resize"));
     }
 
     @Test
@@ -103,7 +103,8 @@ class VolumesTest {
         stage.passes(1);
         assertThat(stage.waits()).containsExactly("VolumeNotResized PersistentVolumeClaim/data-demo-1");
         assertThat(stage.why())
-                .isEqualTo("it asks for 20Gi and has 10Gi; FileSystemResizePending: waiting for the pod");
+                .isEqualTo(
+                        "data-demo-1 requests 20Gi but its capacity is 10Gi; FileSystemResizePending: waiting for the pod");
         stage.want(SIX_LARGER).run();
         assertThat(stage.ring().members()).hasSize(6);
     }
@@ -126,7 +127,7 @@ class VolumesTest {
         assertThat(stage.status().blockedBy())
                 .singleElement()
                 .satisfies(blocker -> assertThat(blocker.remedy())
-                        .contains("while spec.stopped is true")
+                        .contains("set spec.stopped to true")
                         .contains("kubectl delete pvc data-demo-1 --wait=false, then kubectl delete pod demo-1"));
     }
 

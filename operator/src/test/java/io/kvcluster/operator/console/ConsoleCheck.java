@@ -71,7 +71,7 @@ class ConsoleCheck {
         assertThat(browser.count("#ring path.down, #ring path.move")).isZero();
         assertThat(browser.text("#ring g title")).isEqualTo("partition 0: " + replicas(0));
         assertThat(browser.text("#facts")).contains("6 of 6", "Ready");
-        assertThat(browser.text("#movesText")).isEqualTo("No partition moves.");
+        assertThat(browser.text("#movesText")).isEqualTo("No partitions are moving.");
         assertThat(browser.text("#conditions")).contains("Available True");
         assertThat(browser.value("document.getElementById('blocked').hidden").asBoolean())
                 .isTrue();
@@ -118,7 +118,7 @@ class ConsoleCheck {
         await().atMost(Duration.ofSeconds(5))
                 .until(() -> browser.count(row + "[data-status=DOWN]") == 1 && browser.count("#ring path.down") > 0);
         assertThat(browser.text("#facts")).contains("5 of 6");
-        assertThat(browser.text("#ringText")).contains("Grey with a red edge: " + pod);
+        assertThat(browser.text("#ringText")).contains("Not up (grey with a red edge): " + pod);
         console.world.liveness(pod, Liveness.UP);
         soon().until(() -> browser.count("#ring path.down") == 0);
     }
@@ -140,17 +140,17 @@ class ConsoleCheck {
                         "the pod starts"));
         visit();
         assertThat(browser.count("#ring path.move")).isEqualTo(moving.length);
-        assertThat(browser.text("#movesText")).isEqualTo("8 partitions move: 8 COPY.");
+        assertThat(browser.text("#movesText")).isEqualTo("8 partitions are moving: 8 COPY.");
         assertThat(browser.text("#operation"))
                 .startsWith("ScaleUp to 6 members")
-                .contains("0 of 40 copies, about 3.0 MiB left", "waits: a proof");
+                .contains("0 of 40 replicas copied, about 3.0 MiB left", "waiting for: a proof");
         assertThat(browser.count("#moves li")).isEqualTo(moving.length);
         String joining = console.world.ring().members().getLast().getName();
         assertThat(browser.text("#moves li:first-child")).startsWith("3").endsWith(" → " + joining);
         assertThat(browser.text("#members tr[data-member='" + joining + "']")).contains("JOINING");
         assertThat(browser.text("#blockers"))
                 .as("what a cluster says is text, never markup")
-                .contains("WaitingForMembers", "<img src=x onerror=alert(1)>", "ends with: the pod starts");
+                .contains("WaitingForMembers", "<img src=x onerror=alert(1)>", "remedy: the pod starts");
         assertThat(browser.count("#blockers img")).isZero();
         for (boolean dark : new boolean[] {false, true}) {
             browser.screen(1280, 1000, dark);
@@ -182,9 +182,9 @@ class ConsoleCheck {
         visit();
         int port = console.port();
         console.close();
-        soon().until(() -> browser.text("#lifeText").equals("operator away"));
+        soon().until(() -> browser.text("#lifeText").equals("operator unreachable"));
         assertThat(browser.text("#notice"))
-                .contains("does not answer; what is shown is of", "Storage nodes serve on without it");
+                .contains("is not responding; showing data from", "Storage nodes keep serving without it");
         assertThat(browser.value("getComputedStyle(document.querySelector('main')).opacity")
                         .asDouble())
                 .isLessThan(1);
@@ -201,7 +201,7 @@ class ConsoleCheck {
         visit();
         console.role = new OperatorRole.Leading(false);
         soon().until(() -> browser.text("#lifeText").equals("stale"));
-        assertThat(browser.text("#notice")).contains("may be over: a watch on the API server is broken");
+        assertThat(browser.text("#notice")).contains("may be out of date: a watch on the API server is broken");
         console.role = new OperatorRole.Standby(Optional.of("kv-operator-7"));
         soon().until(() -> browser.text("#lifeText").equals("standby"));
         assertThat(browser.text("#notice")).contains("kubectl port-forward pod/kv-operator-7 8080");

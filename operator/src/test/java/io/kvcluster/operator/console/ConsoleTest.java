@@ -53,7 +53,7 @@ class ConsoleTest {
         console.live = false;
         console.ready = false;
         assertThat(console.get("/health/live").statusCode()).isEqualTo(503);
-        assertThat(console.get("/health/ready").body()).contains("the caches are not filled yet");
+        assertThat(console.get("/health/ready").body()).contains("the caches have not synced yet");
     }
 
     @Test
@@ -169,7 +169,7 @@ class ConsoleTest {
         console.world.dead("demo-2");
         console.world.load("demo-1", new Load(0, 10, 100, 1 << 30, 0, 0));
         JsonNode plan = console.sees().json("/plan?replicas=3");
-        assertThat(plan.get("obstacles").toString()).contains("demo-2 does not serve", "has 10 free");
+        assertThat(plan.get("obstacles").toString()).contains("demo-2 is not serving", "has only 10 bytes free");
         restart(new ConsoleFixture("{replicas: 3, topology: {zones: [a, b, c]}}").sees());
         assertThat(console.json("/plan?zones=a,b").get("obstacles").toString())
                 .contains("spec.topology.zones does not name c, in which there are members");
@@ -178,14 +178,14 @@ class ConsoleTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "replicas=x|replicas 'x' is wrong: it must be a whole number of 1 to 9 digits",
-                "replicas=-1|replicas '-1' is wrong: it must be a whole number",
+                "replicas=x|replicas 'x' is invalid: it must be a whole number of 1 to 9 digits",
+                "replicas=-1|replicas '-1' is invalid: it must be a whole number",
                 "replicas=257|spec.replicas is 257 but must be from 1 to 256",
                 "replicationFactor=5|spec.replicationFactor is 5 but must be at most spec.replicas, which is 3",
                 "zones=a,b|spec.topology cannot be added or removed once the cluster exists",
-                "zones=|zones '' is wrong: it must be one name, or several separated by commas",
-                "replace=demo-9|replace 'demo-9' is wrong: it must be members by name or storeId",
-                "copies=3|parameter 'copies' is wrong: it must be one of those known here (replicas, replicationFactor"
+                "zones=|zones '' is invalid: it must be one name, or several separated by commas",
+                "replace=demo-9|replace 'demo-9' is invalid: it must be member names or store IDs",
+                "copies=3|parameter 'copies' is invalid: it must be one of the supported parameters (replicas, replicationFactor"
             })
     void aPlanOfNonsenseIsRefusedByFieldValueAndRule(String row) {
         String[] parts = row.split("\\|", 2);
@@ -470,7 +470,7 @@ class ConsoleTest {
             assertThat(answer.body()).doesNotContain("demo-0");
         }
         console.role = new OperatorRole.Standby(Optional.empty());
-        assertThat(console.get("/nodes").body()).contains("nobody is known to lead");
+        assertThat(console.get("/nodes").body()).contains("no leader is known yet");
         console.role = new OperatorRole.Starting();
         assertThat(console.get("/nodes").body()).contains("STARTING");
         assertThat(console.get("/health/live").statusCode()).isEqualTo(200);
@@ -485,7 +485,7 @@ class ConsoleTest {
         console.now = console.now.plus(Duration.ofSeconds(1));
         JsonNode late = console.json("/nodes");
         assertThat(late.get("stale").booleanValue()).isTrue();
-        assertThat(late.get("staleBecause").textValue()).isEqualTo("no pass has ended well for 31 s");
+        assertThat(late.get("staleBecause").textValue()).isEqualTo("no reconciliation has succeeded for 31 s");
         assertThat(console.get("/ring").headers().firstValue("X-KV-Stale")).hasValue("true");
         console.now = World.NOW;
         console.role = new OperatorRole.Leading(false);

@@ -336,7 +336,7 @@ class GrpcNodeAdminTest {
         node.stop();
         assertThat(admin.push(CLUSTER, TARGET, publication)).isInstanceOf(PushOutcome.Failed.class);
         assertThat(admin.push(CLUSTER, new NodeTarget("demo-9", "uid-9", "127.0.0.1"), publication))
-                .isEqualTo(new PushOutcome.Failed("the pod is not watched any more"));
+                .isEqualTo(new PushOutcome.Failed("the pod is no longer watched"));
     }
 
     @Test

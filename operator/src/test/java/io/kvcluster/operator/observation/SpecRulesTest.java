@@ -55,16 +55,16 @@ class SpecRulesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {spec: {nonsense: 1}}                                                           | spec.podTemplate.spec.nonsense is no field of a pod template
+            {spec: {nonsense: 1}}                                                           | spec.podTemplate.spec.nonsense is not a pod template field
             {spec: {containers: [{image: x}]}}                                              | spec.podTemplate.spec.containers has a container without a name; the storage container is storage-node
             {spec: {containers: [{name: storage-node, image: x}]}}                          | spec.podTemplate.spec.containers[storage-node].image is x, but the image is set by spec.image
-            {spec: {containers: [{name: storage-node, args: [x]}]}}                         | spec.podTemplate.spec.containers[storage-node] sets command or args, but what the storage container runs belongs to the image
-            {spec: {containers: [{name: storage-node, env: [{name: KV_ZONE, value: x}]}]}}  | spec.podTemplate.spec.containers[storage-node].env names KV_ZONE, but variables KV_… belong to the operator, except KV_ALLOWED_ORIGINS, KV_LOG_LEVEL, KV_RESOLVER_DIR
+            {spec: {containers: [{name: storage-node, args: [x]}]}}                         | spec.podTemplate.spec.containers[storage-node] sets command or args, but the storage container's command cannot be overridden
+            {spec: {containers: [{name: storage-node, env: [{name: KV_ZONE, value: x}]}]}}  | spec.podTemplate.spec.containers[storage-node].env names KV_ZONE, but KV_* variables are reserved for the operator, except KV_ALLOWED_ORIGINS, KV_LOG_LEVEL, KV_RESOLVER_DIR
             {spec: {containers: [{name: storage-node, env: [{name: KV_LOG_LEVEL, value: loud}]}]}} | spec.podTemplate.spec.containers[storage-node].env sets KV_LOG_LEVEL to "loud", but it must be TRACE, DEBUG, INFO, WARN or ERROR
-            {spec: {containers: [{name: storage-node, ports: [{containerPort: 50052}]}]}}   | spec.podTemplate.spec.containers[storage-node].ports names 50052, but that port belongs to the operator
-            {spec: {containers: [{name: storage-node, volumeMounts: [{name: data, mountPath: /x}]}]}} | spec.podTemplate.spec.containers[storage-node].volumeMounts names data, but that volume belongs to the operator
-            {spec: {volumes: [{name: data, emptyDir: {}}]}}                                 | spec.podTemplate.spec.volumes names data, but that volume belongs to the operator
-            {metadata: {labels: {kvcluster.io/cluster: other}}}                             | spec.podTemplate.metadata.labels names kvcluster.io/cluster, but labels of kvcluster.io belong to the operator
+            {spec: {containers: [{name: storage-node, ports: [{containerPort: 50052}]}]}}   | spec.podTemplate.spec.containers[storage-node].ports names 50052, but that port is reserved for the operator
+            {spec: {containers: [{name: storage-node, volumeMounts: [{name: data, mountPath: /x}]}]}} | spec.podTemplate.spec.containers[storage-node].volumeMounts names data, but that volume is reserved for the operator
+            {spec: {volumes: [{name: data, emptyDir: {}}]}}                                 | spec.podTemplate.spec.volumes names data, but that volume is reserved for the operator
+            {metadata: {labels: {kvcluster.io/cluster: other}}}                             | spec.podTemplate.metadata.labels names kvcluster.io/cluster, but kvcluster.io labels are reserved for the operator
             """)
     void aPodTemplateThatReachesForTheOperatorsOwnIsRefused(String overlay, String problem) {
         assertThat(SpecRules.problems("demo", World.spec("{podTemplate: " + overlay + "}"), null))

@@ -18,13 +18,14 @@ class OperationStatusTest {
         Operation up = operation("ScaleUp", "6 members", 1L << 28, BEGIN);
         assertThat(OperationStatus.announcements(null, up, END))
                 .containsExactly(new Announcement(
-                        "ScaleUp", "the ring is on its way to 6 members; status.operation tells how far"));
+                        "ScaleUp", "rebalance started towards 6 members; see status.operation for progress"));
         assertThat(OperationStatus.announcements(up, operation("ScaleUp", "6 members", 1L << 29, BEGIN), END))
                 .isEmpty();
         assertThat(OperationStatus.announcements(up, null, END))
-                .containsExactly(new Announcement(
-                        "ScaleUpDone",
-                        "the ring has 6 members: 48 copies, about 268435456 bytes, in 12 s (48 s per GiB)"));
+                .containsExactly(
+                        new Announcement(
+                                "ScaleUpDone",
+                                "rebalance finished with 6 members: 48 replicas copied, about 268435456 bytes, in 12 s (48 s per GiB)"));
         assertThat(OperationStatus.announcements(null, null, END)).isEmpty();
     }
 
@@ -44,7 +45,7 @@ class OperationStatusTest {
         assertThat(OperationStatus.announcements(replace, operation("ScaleUp", "4 members", 1L << 30, BEGIN), END))
                 .containsExactly(new Announcement(
                         "ReplaceDone",
-                        "every partition has its copies again, without what was given up: 48 copies, about"
+                        "member replacement finished and all partitions are fully replicated: 48 replicas copied, about"
                                 + " 1073741824 bytes, in 12 s (12 s per GiB)"));
         assertThat(OperationStatus.announcements(replace, null, END))
                 .extracting(Announcement::reason)
@@ -54,8 +55,8 @@ class OperationStatusTest {
 
     @Test
     void whatIsNotKnownOfTheEffortIsLeftOut() {
-        assertThat(done(0, BEGIN)).endsWith("48 copies, about 0 bytes, in 12 s");
-        assertThat(done(5, null)).endsWith("48 copies, about 5 bytes");
+        assertThat(done(0, BEGIN)).endsWith("48 replicas copied, about 0 bytes, in 12 s");
+        assertThat(done(5, null)).endsWith("48 replicas copied, about 5 bytes");
         assertThat(done(0, "2026-03-01T12:00:13Z"))
                 .as("a clock that was set back")
                 .endsWith("in 0 s");

@@ -178,7 +178,8 @@ class StatusCalculatorTest {
                         "a copy",
                         "2026-03-01T12:00:00Z"));
         assertThat(conditions(later)).contains("Progressing=True ScaleUp");
-        assertThat(condition(later, "Progressing").getMessage()).contains("4 of 24 copies made", "next: a copy");
+        assertThat(condition(later, "Progressing").getMessage())
+                .contains("4 of 24 replicas copied", "waiting for: a copy");
         world.withStatus(later);
         assertThat(StatusCalculator.of(world.observe(), List.of(), true, new MoveProgress.Unknown())
                         .operation())
@@ -322,7 +323,7 @@ class StatusCalculatorTest {
         KvClusterStatus status = status(world);
         assertThat(condition(status, "Warning").getReason()).isEqualTo("InvalidSpec");
         assertThat(condition(status, "Warning").getMessage())
-                .contains("spec.quorums.read is 7 but must be from 1 to 3", "the last valid one stays in force");
+                .contains("spec.quorums.read is 7 but must be from 1 to 3", "the last valid spec remains in effect");
         assertThat(condition(status, "Available").getStatus()).isEqualTo("True");
     }
 
