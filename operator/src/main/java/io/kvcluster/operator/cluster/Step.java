@@ -37,9 +37,18 @@ sealed interface Step {
         return equals(other);
     }
 
-    /** Returns whether the step is reported as a Kubernetes event. All steps are logged and counted. */
+    /**
+     * Returns whether the step is a milestone, which is reported as a Kubernetes event. Routine steps would bury the
+     * milestones, so they are only logged and counted.
+     */
     default boolean isEvent() {
-        return true;
+        return !(this instanceof RecordSpec
+                || this instanceof CreateRingMap
+                || this instanceof PushRing
+                || this instanceof LabelClaim
+                || this instanceof ProtectClaim
+                || this instanceof MarkDrained
+                || this instanceof UnmarkDrained);
     }
 
     /**
@@ -80,6 +89,11 @@ sealed interface Step {
         }
 
         @Override
+        public boolean isEvent() {
+            return desired instanceof StatefulSet;
+        }
+
+        @Override
         public boolean isPatient() {
             return true;
         }
@@ -95,6 +109,11 @@ sealed interface Step {
         @Override
         public String name() {
             return "Updated";
+        }
+
+        @Override
+        public boolean isEvent() {
+            return desired instanceof StatefulSet;
         }
 
         @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
@@ -15,11 +16,14 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.fabric8.mockwebserver.http.RecordedRequest;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.operator.moves.MoveProgress;
+import io.kvcluster.operator.nodeadmin.Publication;
 import io.kvcluster.operator.nodeadmin.PushOutcome;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.observation.World;
+import io.kvcluster.operator.resources.ClientService;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
+import io.kvcluster.operator.resources.RingConfigMap;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.RingJson;
@@ -147,6 +151,43 @@ class StepRunnerTest {
         server.expect().patch().withPath(path).andReturn(200, stored).once();
         List<Step> refusal = List.of(new Step.RefuseRecovery(observed, "refused"));
         assertThat(run(refusal, refusal)).isEmpty();
+    }
+
+    @Test
+    void onlyMilestonesBecomeEvents() throws InterruptedException {
+        KvCluster cluster = world.cluster();
+        Ring ring = world.ring();
+        StatefulSet set = new StatefulSetBuilder()
+                .withNewMetadata()
+                .withName("demo")
+                .endMetadata()
+                .build();
+        Decisions decisions = new Decisions(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry()));
+        List<Step> routine = List.of(
+                new Step.PushRing(new Publication(ring, Map.of()), List.of()),
+                new Step.AdvanceRing(ring, "partition 1 starts moving", true),
+                new Step.RecordSpec("{}"),
+                new Step.CreateRingMap(RingConfigMap.skeleton(cluster)),
+                new Step.Create(ClientService.desired(cluster), 0),
+                new Step.Apply(ClientService.desired(cluster), ".spec.ports"),
+                new Step.LabelClaim("data-demo-0", World.CLUSTER_ID),
+                new Step.ProtectClaim("data-demo-0", Map.of()),
+                new Step.MarkDrained("data-demo-0", "uid", "store"),
+                new Step.UnmarkDrained("data-demo-0", "uid"));
+        List<Step> milestones = List.of(
+                new Step.Create(set, 0),
+                new Step.Apply(set, ".spec.replicas"),
+                new Step.AdvanceRing(ring, "demo-1 is replaced", false),
+                new Step.GrowVolume("data-demo-0", "uid", "10Gi", "20Gi"),
+                new Step.RestartPod("demo-0", "uid", "its template is outdated", true),
+                new Step.ForcedRecovery(ring, "summary"));
+
+        routine.forEach(step -> decisions.done(cluster, step));
+        milestones.forEach(step -> decisions.done(cluster, step));
+
+        assertThat(bodies("POST"))
+                .map(body -> Serialization.unmarshal(body, Event.class).getReason())
+                .containsExactly("Created", "Updated", "AdvanceRing", "GrowVolume", "RestartPod", "ForcedRecovery");
     }
 
     @Test
