@@ -172,7 +172,7 @@ class ConsoleTest {
         assertThat(plan.get("obstacles").toString()).contains("demo-2 is not serving", "has only 10 bytes free");
         restart(new ConsoleFixture("{replicas: 3, topology: {zones: [a, b, c]}}").sees());
         assertThat(console.json("/plan?zones=a,b").get("obstacles").toString())
-                .contains("spec.topology.zones does not name c, in which there are members");
+                .contains("spec.topology.zones does not list c, which has members");
     }
 
     @ParameterizedTest
