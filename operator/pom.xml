@@ -63,7 +63,7 @@
                   <targetClasses>
                     <param>io.kvcluster.operator.cluster.Planner</param>
                     <param>io.kvcluster.operator.cluster.*Plan</param>
-                    <param>io.kvcluster.operator.cluster.HeldChanges</param>
+                    <param>io.kvcluster.operator.cluster.BlockedSpecChanges</param>
                     <param>io.kvcluster.operator.cluster.LostStores</param>
                     <param>io.kvcluster.operator.rollout.Rollout</param>
                     <param>io.kvcluster.operator.volumes.Claims</param>

@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchInFlight {
     /** The server's limits for one request. Larger groups are split. */
-    private static final int MOST_OPERATIONS = 1000;
+    private static final int MAX_OPERATIONS = 1000;
 
-    private static final long MOST_BYTES = 4_000_000;
+    private static final long MAX_BYTES = 4_000_000;
 
-    private final Engine engine;
+    private final ClientContext engine;
     private final List<BatchItem> items;
     private final RequestOptions options;
     private final long deadline;
@@ -43,9 +43,9 @@ final class BatchInFlight {
     private final Set<Node> tried = new HashSet<>(); // accessed only between rounds
     private int round;
 
-    private record Missed(int index, CallFailure failure, Node node) {}
+    private record FailedItem(int index, CallFailure failure, Node node) {}
 
-    BatchInFlight(Engine engine, List<BatchItem> items, RequestOptions options) {
+    BatchInFlight(ClientContext engine, List<BatchItem> items, RequestOptions options) {
         this.engine = engine;
         this.items = List.copyOf(items);
         this.options = options;
@@ -58,28 +58,28 @@ final class BatchInFlight {
         for (int i = 0; i < items.size(); i++) {
             all.add(i);
         }
-        round(all);
+        sendRound(all);
         return result;
     }
 
-    private void round(List<Integer> open) {
-        if (open.isEmpty()) {
+    private void sendRound(List<Integer> pending) {
+        if (pending.isEmpty()) {
             finish();
             return;
         }
         round++;
         List<Integer> waiting = new ArrayList<>();
-        List<Group> groups = groups(open, waiting);
-        AtomicReferenceArray<List<Missed>> missed = new AtomicReferenceArray<>(groups.size());
+        List<Group> groups = groupByNode(pending, waiting);
+        AtomicReferenceArray<List<FailedItem>> failures = new AtomicReferenceArray<>(groups.size());
         AtomicInteger running = new AtomicInteger(groups.size());
         for (int g = 0; g < groups.size(); g++) {
             int slot = g;
             groups.get(g).send(list -> {
-                missed.set(slot, list);
+                failures.set(slot, list);
                 if (running.decrementAndGet() == 0) {
-                    List<Missed> all = new ArrayList<>();
-                    for (int i = 0; i < missed.length(); i++) {
-                        all.addAll(missed.get(i));
+                    List<FailedItem> all = new ArrayList<>();
+                    for (int i = 0; i < failures.length(); i++) {
+                        all.addAll(failures.get(i));
                     }
                     nextRound(all, waiting);
                 }
@@ -87,44 +87,48 @@ final class BatchInFlight {
         }
     }
 
-    private void nextRound(List<Missed> missed, List<Integer> waiting) {
-        long pause = engine.pauseNanos(Duration.ofMillis(10), Duration.ofMillis(500), round);
+    private void nextRound(List<FailedItem> failures, List<Integer> waiting) {
+        long backoffNanos = engine.backoffNanos(Duration.ofMillis(10), Duration.ofMillis(500), round);
         // As with single writes, a retry too close to the deadline risks an unknown outcome.
-        long fair = Math.min(Duration.ofSeconds(1).toNanos(), options.timeout().toNanos() / 3);
-        boolean time = deadline - engine.nanoTime() - pause > fair;
+        long minRemainingNanos =
+                Math.min(Duration.ofSeconds(1).toNanos(), options.timeout().toNanos() / 3);
+        boolean hasTime = deadline - engine.nanoTime() - backoffNanos > minRemainingNanos;
         if (round % 8 == 0) {
             tried.clear();
         }
-        List<Integer> again = new ArrayList<>(waiting);
-        for (Missed miss : missed) {
+        List<Integer> retries = new ArrayList<>(waiting);
+        for (FailedItem miss : failures) {
             CallFailure failure = miss.failure();
             if (failure.nodeSuspect()) {
-                miss.node().distrust();
-                engine.discovery().want();
+                miss.node().markSuspect();
+                engine.discovery().requestRefresh();
             }
             boolean safe = failure.nothingApplied() || items.get(miss.index()) instanceof BatchItem.Get;
-            if (time && failure.retryable() && safe) {
+            if (hasTime && failure.retryable() && safe) {
                 byte[] key = items.get(miss.index()).key().toByteArray();
-                if (failure.leader().isEmpty() || !engine.nodes().leads(key, failure.leader())) {
+                if (failure.leader().isEmpty() || !engine.nodes().recordLeader(key, failure.leader())) {
                     tried.add(miss.node());
                 }
-                again.add(miss.index());
+                retries.add(miss.index());
             } else {
-                outcomes.set(miss.index(), ended(miss.index(), failure));
+                outcomes.set(miss.index(), failedOutcome(miss.index(), failure));
             }
         }
-        again.sort(null);
+        retries.sort(null);
         try {
             engine.timer()
-                    .schedule(() -> round(again), again.size() == waiting.size() ? 0 : pause, TimeUnit.NANOSECONDS);
+                    .schedule(
+                            () -> sendRound(retries),
+                            retries.size() == waiting.size() ? 0 : backoffNanos,
+                            TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
             CallFailure closed = CallFailure.of(ClientReason.CLIENT_CLOSED, "the client was closed");
-            again.forEach(index -> outcomes.set(index, ended(index, closed)));
+            retries.forEach(index -> outcomes.set(index, failedOutcome(index, closed)));
             finish();
         }
     }
 
-    private BatchOutcome ended(int index, CallFailure failure) {
+    private BatchOutcome failedOutcome(int index, CallFailure failure) {
         return BatchOutcome.failed(items.get(index), failure);
     }
 
@@ -132,17 +136,17 @@ final class BatchInFlight {
         List<BatchOutcome> all = new ArrayList<>(items.size());
         for (int i = 0; i < items.size(); i++) {
             BatchOutcome outcome = outcomes.get(i);
-            all.add(outcome != null ? outcome : ended(i, CallFailure.of(ClientReason.PROTOCOL, "no result")));
+            all.add(outcome != null ? outcome : failedOutcome(i, CallFailure.of(ClientReason.PROTOCOL, "no result")));
         }
         result.complete(List.copyOf(all));
     }
 
     /** Groups operations by destination node. Later operations on the same key are added to {@code waiting}. */
-    private List<Group> groups(List<Integer> open, List<Integer> waiting) {
+    private List<Group> groupByNode(List<Integer> pending, List<Integer> waiting) {
         Set<ByteString> keys = new HashSet<>();
         Map<Node, Group> current = new LinkedHashMap<>();
         List<Group> all = new ArrayList<>();
-        for (int index : open) {
+        for (int index : pending) {
             BatchItem item = items.get(index);
             if (!keys.add(item.key())) {
                 waiting.add(index);
@@ -150,7 +154,7 @@ final class BatchInFlight {
             }
             Node node = engine.nodes().choose(item.key().toByteArray(), tried);
             Group group = current.get(node);
-            if (group == null || !group.hasRoomFor(item)) {
+            if (group == null || !group.fits(item)) {
                 group = new Group(node);
                 current.put(node, group);
                 all.add(group);
@@ -170,8 +174,8 @@ final class BatchInFlight {
             this.node = node;
         }
 
-        boolean hasRoomFor(BatchItem item) {
-            return indexes.size() < MOST_OPERATIONS && bytes + size(item) <= MOST_BYTES;
+        boolean fits(BatchItem item) {
+            return indexes.size() < MAX_OPERATIONS && bytes + size(item) <= MAX_BYTES;
         }
 
         void add(int index) {
@@ -186,7 +190,7 @@ final class BatchInFlight {
                     + (plain instanceof BatchItem.Put put ? put.value().size() : 0);
         }
 
-        void send(Consumer<List<Missed>> then) {
+        void send(Consumer<List<FailedItem>> callback) {
             BatchRequest.Builder request = BatchRequest.newBuilder()
                     .setConsistency(options.level().wire())
                     .setForwardToLeader(engine.nodes().forwardsToLeader())
@@ -195,34 +199,37 @@ final class BatchInFlight {
             long left = Math.max(1, deadline - engine.nanoTime());
             node.send(KvServiceGrpc.getBatchMethod(), request.build(), left, traceparent, answer -> {
                 switch (answer) {
-                    case UnaryCall.Answer.Got(BatchResponse response, Node at) -> then.accept(read(response, at));
-                    case UnaryCall.Answer.Missed(CallFailure failure, Node at) ->
-                        then.accept(indexes.stream()
-                                .map(index -> new Missed(index, failure, at))
+                    case UnaryCall.CallResult.Success(BatchResponse response, Node at) ->
+                        callback.accept(read(response, at));
+                    case UnaryCall.CallResult.Failed(CallFailure failure, Node at) ->
+                        callback.accept(indexes.stream()
+                                .map(index -> new FailedItem(index, failure, at))
                                 .toList());
                 }
             });
         }
 
-        private List<Missed> read(BatchResponse response, Node at) {
-            at.served();
-            List<Missed> missed = new ArrayList<>();
+        private List<FailedItem> read(BatchResponse response, Node at) {
+            at.recordServed();
+            List<FailedItem> missed = new ArrayList<>();
             for (int i = 0; i < indexes.size(); i++) {
                 int index = indexes.get(i);
                 BatchResult one =
                         i < response.getResultsCount() ? response.getResults(i) : BatchResult.getDefaultInstance();
                 switch (one.getResultCase()) {
                     case GOT -> {
-                        engine.discovery().heard(one.getGot().getServedBy().getRingEpoch(), at);
+                        engine.discovery()
+                                .onRingEpoch(one.getGot().getServedBy().getRingEpoch(), at);
                         outcomes.set(index, BatchOutcome.found(one.getGot()));
                     }
                     case WRITTEN -> {
-                        engine.discovery().heard(one.getWritten().getServedBy().getRingEpoch(), at);
+                        engine.discovery()
+                                .onRingEpoch(one.getWritten().getServedBy().getRingEpoch(), at);
                         outcomes.set(index, BatchOutcome.of(Messages.applied(one.getWritten())));
                     }
-                    case FAILURE -> missed.add(new Missed(index, CallFailure.of(one.getFailure()), at));
+                    case FAILURE -> missed.add(new FailedItem(index, CallFailure.of(one.getFailure()), at));
                     case RESULT_NOT_SET ->
-                        missed.add(new Missed(
+                        missed.add(new FailedItem(
                                 index,
                                 new CallFailure(
                                         ClientReason.PROTOCOL.name(), at + " sent no result", false, false, false),

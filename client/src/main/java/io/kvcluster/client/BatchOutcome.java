@@ -29,7 +29,7 @@ public record BatchOutcome(
 
     static BatchOutcome failed(BatchItem item, CallFailure failure) {
         return new BatchOutcome(
-                item instanceof BatchItem.Get ? Messages.notRead(failure) : Messages.notWritten(failure),
+                item instanceof BatchItem.Get ? Messages.readFailure(failure) : Messages.writeFailure(failure),
                 failure.isMismatch()
                         ? Optional.of(new ConditionalOutcome.Mismatch(failure.version()))
                         : Optional.empty());

@@ -43,8 +43,8 @@ record CallFailure(
     /** @param reachedTransport whether a connection accepted the request; if not, it cannot have been applied */
     static CallFailure of(Status status, Metadata trailers, boolean reachedTransport, String node) {
         return errorInfo(status, trailers)
-                .map(info -> told(status, info))
-                .orElseGet(() -> guessed(status, reachedTransport, node));
+                .map(info -> fromErrorInfo(status, info))
+                .orElseGet(() -> fromStatus(status, reachedTransport, node));
     }
 
     /** Converts the failure of one operation in a batch. */
@@ -54,7 +54,7 @@ record CallFailure(
 
     /** Converts the failure of one operation in a session. */
     static CallFailure ofSession(Failure failure) {
-        return of(failure, leavesService(failure.getReason().name()));
+        return of(failure, meansNodeUnavailable(failure.getReason().name()));
     }
 
     private static CallFailure of(Failure failure, boolean nodeSuspect) {
@@ -91,9 +91,9 @@ record CallFailure(
      * Classifies an error from a kvcluster node. A write counts as not applied only if the status code guarantees it
      * and the metadata does not contradict it.
      */
-    private static CallFailure told(Status status, ErrorInfo info) {
+    private static CallFailure fromErrorInfo(Status status, ErrorInfo info) {
         String reason = info.getReason();
-        boolean codeSaysNothing = switch (status.getCode()) {
+        boolean codeMeansNotApplied = switch (status.getCode()) {
             case UNAVAILABLE,
                     RESOURCE_EXHAUSTED,
                     INVALID_ARGUMENT,
@@ -107,13 +107,13 @@ record CallFailure(
         boolean mayHaveBeenApplied = Boolean.parseBoolean(info.getMetadataOrDefault("mayHaveBeenApplied", "false"));
         boolean retryable = info.containsMetadata("retryable")
                 ? Boolean.parseBoolean(info.getMetadataOrThrow("retryable"))
-                : mayPass(status.getCode(), reason);
+                : isTransient(status.getCode(), reason);
         return new CallFailure(
                 reason,
                 status.getDescription() == null ? reason : status.getDescription(),
-                codeSaysNothing && !mayHaveBeenApplied,
+                codeMeansNotApplied && !mayHaveBeenApplied,
                 retryable,
-                leavesService(reason),
+                meansNodeUnavailable(reason),
                 epoch(info.getMetadataOrDefault("ringEpoch", "0")),
                 context(info.getMetadataOrDefault("context", "")),
                 version(info.getMetadataOrDefault("version", "0")),
@@ -140,7 +140,7 @@ record CallFailure(
         }
     }
 
-    private static CallFailure guessed(Status status, boolean reachedTransport, String node) {
+    private static CallFailure fromStatus(Status status, boolean reachedTransport, String node) {
         String cause = status.getCause() == null || status.getCause().getMessage() == null
                 ? ""
                 : " (" + status.getCause().getMessage() + ")";
@@ -177,7 +177,7 @@ record CallFailure(
     }
 
     /** Infers retryability for an error without that metadata. Reasons numbered below NO_RING are permanent. */
-    private static boolean mayPass(Status.Code code, String name) {
+    private static boolean isTransient(Status.Code code, String name) {
         return switch (code) {
             case INVALID_ARGUMENT, FAILED_PRECONDITION, UNIMPLEMENTED, NOT_FOUND, ABORTED, OUT_OF_RANGE -> false;
             default ->
@@ -187,7 +187,7 @@ record CallFailure(
         };
     }
 
-    private static boolean leavesService(String name) {
+    private static boolean meansNodeUnavailable(String name) {
         return reason(name)
                 .map(reason -> switch (reason) {
                     case STARTING, SHUTTING_DOWN, NO_RING, STORE_FAILED, DISK_FULL, CLOCK_SKEW -> true;

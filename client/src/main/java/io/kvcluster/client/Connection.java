@@ -7,6 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A gRPC channel and its event loop.
  *
- * @param turns the event loop that serves the channel and runs its sessions; null to use only unary calls
+ * @param eventLoop the event loop that serves the channel and runs its sessions; null to use only unary calls
  */
-record Connection(ManagedChannel channel, @Nullable EventLoop turns) {}
+record Connection(ManagedChannel channel, @Nullable EventLoop eventLoop) {}

@@ -27,29 +27,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the topology in {@link Nodes} up to date. A refresh runs at startup, when a response reports a newer ring
+ * Keeps the topology in {@link NodePool} up to date. A refresh runs at startup, when a response reports a newer ring
  * epoch, shortly after a failure, every second while a member is disconnected, and otherwise every 30 seconds. At most
  * one refresh runs at a time.
  */
 final class Discovery {
     static final long TICK_MILLIS = 500;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long UNSETTLED_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long FAST_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SLOW_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
 
-    private final Nodes nodes;
+    private final NodePool nodes;
     private final LongSupplier nanoTime;
     private final AtomicBoolean running = new AtomicBoolean();
     private final Set<Node> failed = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable Node lastAsked;
-    private volatile boolean wanted = true;
-    private volatile long lastEnd;
+    private volatile @Nullable Node lastQueried;
+    private volatile boolean refreshRequested = true;
+    private volatile long lastRefreshNanos;
 
-    Discovery(Nodes nodes, LongSupplier nanoTime) {
+    Discovery(NodePool nodes, LongSupplier nanoTime) {
         this.nodes = nodes;
         this.nanoTime = nanoTime;
-        this.lastEnd = nanoTime.getAsLong();
+        this.lastRefreshNanos = nanoTime.getAsLong();
     }
 
     void start(ScheduledExecutorService timer) {
@@ -57,35 +57,35 @@ final class Discovery {
     }
 
     /** Refreshes from the given node if its response reported a newer ring epoch. An epoch of 0 is ignored. */
-    void heard(long ringEpoch, Node node) {
+    void onRingEpoch(long ringEpoch, Node node) {
         if (ringEpoch > nodes.topology().epoch()) {
-            wanted = true; // A refresh that is already running may return the older ring.
+            refreshRequested = true; // A refresh that is already running may return the older ring.
             refresh(node);
         }
     }
 
     /** Refreshes from any node if the epoch is newer than the client's. */
-    void heard(long ringEpoch) {
+    void onRingEpoch(long ringEpoch) {
         if (ringEpoch > nodes.topology().epoch()) {
-            wanted = true;
+            refreshRequested = true;
             refresh(nodes.chooseAny(Set.of()));
         }
     }
 
     /** Requests a refresh at the next tick. */
-    void want() {
-        wanted = true;
+    void requestRefresh() {
+        refreshRequested = true;
     }
 
     private void tick() {
-        nodes.all().forEach(Node::nudge);
+        nodes.all().forEach(Node::reconnect);
         nodes.all().stream().filter(Node::beginProbe).forEach(this::probe);
         Topology known = nodes.topology();
         boolean settled = known.ring().isPresent()
                 && known.nodesByStore().values().stream().allMatch(Node::isReady);
-        long idle = nanoTime.getAsLong() - lastEnd;
-        if (wanted || idle >= (settled ? SETTLED_NANOS : UNSETTLED_NANOS)) {
-            refresh(nodes.chooseAny(notAgain()));
+        long idle = nanoTime.getAsLong() - lastRefreshNanos;
+        if (refreshRequested || idle >= (settled ? SLOW_REFRESH_NANOS : FAST_REFRESH_NANOS)) {
+            refresh(nodes.chooseAny(nodesToSkip()));
         }
     }
 
@@ -93,10 +93,10 @@ final class Discovery {
      * Returns the nodes to skip in the next refresh. Refreshes rotate because a node reports its peers' addresses more
      * reliably than its own.
      */
-    private Set<Node> notAgain() {
-        Set<Node> not = new HashSet<>(failed);
-        Optional.ofNullable(lastAsked).ifPresent(not::add);
-        return not;
+    private Set<Node> nodesToSkip() {
+        Set<Node> skipped = new HashSet<>(failed);
+        Optional.ofNullable(lastQueried).ifPresent(skipped::add);
+        return skipped;
     }
 
     /**
@@ -114,51 +114,53 @@ final class Discovery {
                 KvServiceGrpc.getGetMethod(),
                 read,
                 TIMEOUT_NANOS,
-                answer -> node.probed(
+                answer -> node.onProbeResult(
                         switch (answer) {
-                            case UnaryCall.Answer.Got<GetResponse> _ -> true;
-                            case UnaryCall.Answer.Missed<GetResponse>(CallFailure failure, Node _) ->
+                            case UnaryCall.CallResult.Success<GetResponse> _ -> true;
+                            case UnaryCall.CallResult.Failed<GetResponse>(CallFailure failure, Node _) ->
                                 failure.isNotFound();
                         }));
     }
 
     private void refresh(Node node) {
         if (running.compareAndSet(false, true)) {
-            wanted = false;
-            lastAsked = node;
+            refreshRequested = false;
+            lastQueried = node;
             node.send(
                     ClusterServiceGrpc.getGetRingMethod(),
                     GetRingRequest.getDefaultInstance(),
                     TIMEOUT_NANOS,
                     answer -> {
                         switch (answer) {
-                            case UnaryCall.Answer.Got(var response, Node at) -> askNodes(response.getRing(), at);
-                            case UnaryCall.Answer.Missed(CallFailure failure, Node at) -> missed(failure, at);
+                            case UnaryCall.CallResult.Success(var response, Node at) ->
+                                fetchNodes(response.getRing(), at);
+                            case UnaryCall.CallResult.Failed(CallFailure failure, Node at) ->
+                                onRefreshFailure(failure, at);
                         }
                     });
         }
     }
 
-    private void askNodes(RingTable table, Node node) {
+    private void fetchNodes(RingTable table, Node node) {
         node.send(
                 ClusterServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance(), TIMEOUT_NANOS, answer -> {
                     switch (answer) {
-                        case UnaryCall.Answer.Got(GetNodesResponse response, Node at) -> {
-                            adopt(table, response, at);
+                        case UnaryCall.CallResult.Success(GetNodesResponse response, Node at) -> {
+                            updateTopology(table, response, at);
                             failed.clear();
-                            end();
+                            finishRefresh();
                         }
-                        case UnaryCall.Answer.Missed(CallFailure failure, Node at) -> missed(failure, at);
+                        case UnaryCall.CallResult.Failed(CallFailure failure, Node at) -> onRefreshFailure(failure, at);
                     }
                 });
     }
 
-    private void adopt(RingTable table, GetNodesResponse response, Node node) {
+    private void updateTopology(RingTable table, GetNodesResponse response, Node node) {
         List<NodeView> views = response.getNodesList();
         switch (Ring.of(table)) {
             case RingCheck.Valid(Ring ring) -> {
                 if (isOfThisCluster(ring, node)) {
-                    nodes.adopt(ring, views, response.getAsked());
+                    nodes.update(ring, views, response.getAsked());
                 }
             }
             case RingCheck.Invalid invalid -> {
@@ -168,7 +170,7 @@ final class Discovery {
                             node,
                             invalid.message());
                 }
-                nodes.adopt(views);
+                nodes.update(views);
             }
         }
     }
@@ -184,17 +186,17 @@ final class Discovery {
         return !other;
     }
 
-    private void missed(CallFailure failure, Node node) {
+    private void onRefreshFailure(CallFailure failure, Node node) {
         LOG.debug("failed to fetch the ring from {}: {}", node, failure.message());
         if (!failed.add(node) || failed.size() >= nodes.all().size()) {
             failed.clear();
         }
-        wanted = true;
-        end();
+        refreshRequested = true;
+        finishRefresh();
     }
 
-    private void end() {
-        lastEnd = nanoTime.getAsLong();
+    private void finishRefresh() {
+        lastRefreshNanos = nanoTime.getAsLong();
         running.set(false);
     }
 }

@@ -49,9 +49,9 @@ import java.util.function.Supplier;
  * {@link ClientReason#INTERRUPTED} and leaves the interrupt flag set, but does not cancel the operation.
  */
 public final class KvClient implements AutoCloseable {
-    private final Engine engine;
+    private final ClientContext engine;
     private final Targets targets;
-    private final Semaphore room;
+    private final Semaphore inFlightPermits;
     private final AutoCloseable network;
 
     private KvClient(
@@ -61,11 +61,11 @@ public final class KvClient implements AutoCloseable {
             LongSupplier nanoTime) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("kv-client-timer").factory());
-        Nodes nodes = new Nodes(config, connector, nanoTime);
+        NodePool nodes = new NodePool(config, connector, nanoTime);
         Discovery discovery = new Discovery(nodes, nanoTime);
-        this.engine = new Engine(nodes, discovery, timer, nanoTime, new Random());
+        this.engine = new ClientContext(nodes, discovery, timer, nanoTime, new Random());
         this.targets = new Targets(nodes);
-        this.room = new Semaphore(config.maxInFlight());
+        this.inFlightPermits = new Semaphore(config.maxInFlight());
         this.network = network;
         discovery.start(timer);
     }
@@ -102,7 +102,8 @@ public final class KvClient implements AutoCloseable {
 
     /** The asynchronous form of {@link #read}. */
     public CompletableFuture<Reading> readAsync(ByteString key, RequestOptions options) {
-        return read(targets.ofKey(key), key, options, Reading::of, failure -> Reading.of(Messages.notRead(failure)));
+        return read(
+                targets.ofKey(key), key, options, Reading::of, failure -> Reading.of(Messages.readFailure(failure)));
     }
 
     /**
@@ -111,7 +112,7 @@ public final class KvClient implements AutoCloseable {
      */
     public CompletableFuture<WriteOutcome> putUntilAsync(
             ByteString key, ByteString value, Instant expiresAt, RequestOptions options) {
-        return sendPut(key, options, epoch -> Messages.until(expiresAt, Messages.put(key, value, options, epoch)));
+        return sendPut(key, options, epoch -> Messages.withExpiry(expiresAt, Messages.put(key, value, options, epoch)));
     }
 
     /** Like {@link #putUntilAsync}, but writes only if the condition is met. Always uses {@link Level#STRONG}. */
@@ -119,7 +120,10 @@ public final class KvClient implements AutoCloseable {
             Condition condition, ByteString key, ByteString value, Instant expiresAt, RequestOptions options) {
         RequestOptions strong = options.at(Level.STRONG);
         return sendPutIf(
-                condition, key, strong, epoch -> Messages.until(expiresAt, Messages.put(key, value, strong, epoch)));
+                condition,
+                key,
+                strong,
+                epoch -> Messages.withExpiry(expiresAt, Messages.put(key, value, strong, epoch)));
     }
 
     /** Writes a value, with the level, causal context and TTL of the options. */
@@ -183,7 +187,7 @@ public final class KvClient implements AutoCloseable {
      * ClientReason#NODE_UNREACHABLE}.
      */
     public CompletableFuture<GetOutcome> getFromAsync(String storeId, ByteString key, RequestOptions options) {
-        Optional<Attempts.Target> member = targets.member(storeId);
+        Optional<RetryingCall.Target> member = targets.member(storeId);
         return member.isEmpty()
                 ? CompletableFuture.completedFuture(new GetOutcome.Failed(
                         ClientReason.NODE_UNREACHABLE.name(), "no member has store ID " + storeId, true))
@@ -204,30 +208,30 @@ public final class KvClient implements AutoCloseable {
 
     /** The asynchronous form of {@link #delete}. */
     public CompletableFuture<WriteOutcome> deleteAsync(ByteString key, RequestOptions options) {
-        return bounded(
-                Messages::notWritten,
+        return withInFlightLimit(
+                Messages::writeFailure,
                 () -> write(
                         KvServiceGrpc.getDeleteMethod(),
                         key,
                         options,
                         epoch -> Messages.delete(key, options, epoch),
                         outcome -> outcome,
-                        Messages::notWritten));
+                        Messages::writeFailure));
     }
 
     /** The asynchronous form of {@link #deleteIf}. */
     public CompletableFuture<ConditionalOutcome> deleteIfAsync(
             Condition condition, ByteString key, RequestOptions options) {
         RequestOptions strong = options.at(Level.STRONG);
-        return bounded(
-                Messages::notWrittenIf,
+        return withInFlightLimit(
+                Messages::conditionalWriteFailure,
                 () -> write(
                         KvServiceGrpc.getDeleteMethod(),
                         key,
                         strong,
                         epoch -> Messages.deleteIf(condition, Messages.delete(key, strong, epoch)),
                         ConditionalOutcome.Ended::new,
-                        Messages::notWrittenIf));
+                        Messages::conditionalWriteFailure));
     }
 
     /** The asynchronous form of {@link #batch}. */
@@ -237,7 +241,7 @@ public final class KvClient implements AutoCloseable {
 
     /** The asynchronous form of {@link #conditionalBatch}. */
     public CompletableFuture<List<BatchOutcome>> conditionalBatchAsync(List<BatchItem> items, RequestOptions options) {
-        return bounded(
+        return withInFlightLimit(
                 failure -> items.stream()
                         .map(item -> BatchOutcome.failed(item, failure))
                         .toList(),
@@ -306,14 +310,14 @@ public final class KvClient implements AutoCloseable {
      * @param after the last key of the previous page; empty for the first page
      */
     public KeysOutcome keys(String storeId, int partition, ByteString after, Duration timeout) {
-        Optional<Attempts.Target> member = targets.member(storeId);
+        Optional<RetryingCall.Target> member = targets.member(storeId);
         if (member.isEmpty()) {
             return new KeysOutcome.Failed(ClientReason.NODE_UNREACHABLE.name(), "no member has store ID " + storeId);
         }
         return await(
-                new Attempts<>(
+                new RetryingCall<>(
                                 engine,
-                                Attempts.Kind.READ,
+                                RetryingCall.Kind.READ,
                                 KvServiceGrpc.getListKeysMethod(),
                                 member.get(),
                                 timeout,
@@ -336,13 +340,13 @@ public final class KvClient implements AutoCloseable {
      * @param most the maximum number of keys, 1 to 1000
      */
     public Answer<KeyPage> keys(ByteString prefix, ByteString after, int most, Duration timeout) {
-        FindKeysRequest question = FindKeysRequest.newBuilder()
+        FindKeysRequest request = FindKeysRequest.newBuilder()
                 .setPrefix(prefix)
                 .setAfter(after)
                 .setLimit(most)
                 .build();
         return await(
-                ask(targets.any(), KvServiceGrpc.getFindKeysMethod(), question, timeout)
+                query(targets.any(), KvServiceGrpc.getFindKeysMethod(), request, timeout)
                         .thenApply(KvClient::page),
                 KvClient::interrupted);
     }
@@ -356,13 +360,13 @@ public final class KvClient implements AutoCloseable {
     }
 
     /** Sends a request to one member. The request may be retried, so it must be idempotent. */
-    <Q, R> CompletableFuture<Answer<R>> ask(
-            String storeId, MethodDescriptor<Q, R> method, Q question, Duration timeout) {
-        Optional<Attempts.Target> member = targets.member(storeId);
+    <Q, R> CompletableFuture<Answer<R>> query(
+            String storeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        Optional<RetryingCall.Target> member = targets.member(storeId);
         return member.isEmpty()
                 ? CompletableFuture.completedFuture(
                         new Answer.Failed<>(ClientReason.NODE_UNREACHABLE.name(), "no member has store ID " + storeId))
-                : ask(member.get(), method, question, timeout);
+                : query(member.get(), method, request, timeout);
     }
 
     /** The number of addresses that the client was configured with. */
@@ -371,33 +375,34 @@ public final class KvClient implements AutoCloseable {
     }
 
     /** Sends one request to a configured address, whichever node is behind it. The request must be idempotent. */
-    <Q, R> CompletableFuture<Answer<R>> askSeed(int seed, MethodDescriptor<Q, R> method, Q question, Duration timeout) {
-        return ask(Targets.only(engine.nodes().seeds().get(seed)), method, question, timeout);
+    <Q, R> CompletableFuture<Answer<R>> querySeed(
+            int seed, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        return query(Targets.only(engine.nodes().seeds().get(seed)), method, request, timeout);
     }
 
     /** Refreshes the ring if a response named a newer one. */
-    void sawRingEpoch(long epoch) {
-        engine.discovery().heard(epoch);
+    void onRingEpoch(long epoch) {
+        engine.discovery().onRingEpoch(epoch);
     }
 
-    private <Q, R> CompletableFuture<Answer<R>> ask(
-            Attempts.Target target, MethodDescriptor<Q, R> method, Q question, Duration timeout) {
-        return new Attempts<Q, R, Answer<R>>(
+    private <Q, R> CompletableFuture<Answer<R>> query(
+            RetryingCall.Target target, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        return new RetryingCall<Q, R, Answer<R>>(
                         engine,
-                        Attempts.Kind.READ,
+                        RetryingCall.Kind.READ,
                         method,
                         target,
                         timeout,
-                        _ -> question,
-                        KvClient::answered,
-                        KvClient::<R>missed)
+                        _ -> request,
+                        KvClient::success,
+                        KvClient::<R>failure)
                 .start();
     }
 
     /** Returns the members and their state, as reported by any one node. */
     public Answer<GetNodesResponse> nodes(Duration timeout) {
         return await(
-                ask(
+                query(
                         targets.any(),
                         ClusterServiceGrpc.getGetNodesMethod(),
                         GetNodesRequest.getDefaultInstance(),
@@ -407,9 +412,10 @@ public final class KvClient implements AutoCloseable {
 
     /** Returns the partition and the replicas of a key, as reported by any one node. */
     public Answer<GetMappingResponse> mapping(ByteString key, Duration timeout) {
-        GetMappingRequest question = GetMappingRequest.newBuilder().setKey(key).build();
+        GetMappingRequest request = GetMappingRequest.newBuilder().setKey(key).build();
         return await(
-                ask(targets.any(), ClusterServiceGrpc.getGetMappingMethod(), question, timeout), KvClient::interrupted);
+                query(targets.any(), ClusterServiceGrpc.getGetMappingMethod(), request, timeout),
+                KvClient::interrupted);
     }
 
     /** The result of a cluster query: a value, or a failure with a reason as in {@link GetOutcome.Failed}. */
@@ -434,28 +440,28 @@ public final class KvClient implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<GetOutcome> getAsync(Attempts.Target target, ByteString key, RequestOptions options) {
-        return read(target, key, options, Messages::found, Messages::notRead);
+    private CompletableFuture<GetOutcome> getAsync(RetryingCall.Target target, ByteString key, RequestOptions options) {
+        return read(target, key, options, Messages::found, Messages::readFailure);
     }
 
     private <O> CompletableFuture<O> read(
-            Attempts.Target target,
+            RetryingCall.Target target,
             ByteString key,
             RequestOptions options,
             Function<GetResponse, O> found,
             Function<CallFailure, O> failed) {
-        return bounded(
+        return withInFlightLimit(
                 failed,
-                () -> new Attempts<>(
+                () -> new RetryingCall<>(
                                 engine,
-                                Attempts.Kind.READ,
+                                RetryingCall.Kind.READ,
                                 KvServiceGrpc.getGetMethod(),
                                 target,
                                 options.timeout(),
                                 epoch -> Messages.get(key, options, epoch),
                                 (GetResponse response) -> {
                                     engine.discovery()
-                                            .heard(response.getServedBy().getRingEpoch());
+                                            .onRingEpoch(response.getServedBy().getRingEpoch());
                                     return found.apply(response);
                                 },
                                 failed)
@@ -464,23 +470,28 @@ public final class KvClient implements AutoCloseable {
 
     private CompletableFuture<WriteOutcome> sendPut(
             ByteString key, RequestOptions options, LongFunction<PutRequest> request) {
-        return bounded(
-                Messages::notWritten,
+        return withInFlightLimit(
+                Messages::writeFailure,
                 () -> write(
-                        KvServiceGrpc.getPutMethod(), key, options, request, outcome -> outcome, Messages::notWritten));
+                        KvServiceGrpc.getPutMethod(),
+                        key,
+                        options,
+                        request,
+                        outcome -> outcome,
+                        Messages::writeFailure));
     }
 
     private CompletableFuture<ConditionalOutcome> sendPutIf(
             Condition condition, ByteString key, RequestOptions options, LongFunction<PutRequest> request) {
-        return bounded(
-                Messages::notWrittenIf,
+        return withInFlightLimit(
+                Messages::conditionalWriteFailure,
                 () -> write(
                         KvServiceGrpc.getPutMethod(),
                         key,
                         options,
                         epoch -> Messages.putIf(condition, request.apply(epoch)),
                         ConditionalOutcome.Ended::new,
-                        Messages::notWrittenIf));
+                        Messages::conditionalWriteFailure));
     }
 
     private <Q, O> CompletableFuture<O> write(
@@ -490,9 +501,9 @@ public final class KvClient implements AutoCloseable {
             LongFunction<Q> request,
             Function<WriteOutcome, O> ended,
             Function<CallFailure, O> failed) {
-        return new Attempts<>(
+        return new RetryingCall<>(
                         engine,
-                        Attempts.Kind.WRITE,
+                        RetryingCall.Kind.WRITE,
                         method,
                         targets.ofKey(key),
                         options.timeout(),
@@ -500,16 +511,17 @@ public final class KvClient implements AutoCloseable {
                                 ? Messages.forwardingToLeader(request.apply(epoch))
                                 : request.apply(epoch),
                         (WriteResponse response) -> {
-                            engine.discovery().heard(response.getServedBy().getRingEpoch());
+                            engine.discovery()
+                                    .onRingEpoch(response.getServedBy().getRingEpoch());
                             return ended.apply(Messages.applied(response));
                         },
                         failed)
                 .start();
     }
 
-    private <O> CompletableFuture<O> bounded(
+    private <O> CompletableFuture<O> withInFlightLimit(
             Function<CallFailure, O> refused, Supplier<CompletableFuture<O>> operation) {
-        if (!room.tryAcquire()) {
+        if (!inFlightPermits.tryAcquire()) {
             return CompletableFuture.completedFuture(refused.apply(new CallFailure(
                     ClientReason.CLIENT_OVERLOADED.name(),
                     "too many operations in flight in this client",
@@ -518,15 +530,15 @@ public final class KvClient implements AutoCloseable {
                     false)));
         }
         CompletableFuture<O> outcome = operation.get();
-        outcome.whenComplete((_, _) -> room.release());
+        outcome.whenComplete((_, _) -> inFlightPermits.release());
         return outcome;
     }
 
-    private static <T> Answer<T> answered(T value) {
+    private static <T> Answer<T> success(T value) {
         return new Answer.Got<>(value);
     }
 
-    private static <T> Answer<T> missed(CallFailure failure) {
+    private static <T> Answer<T> failure(CallFailure failure) {
         return new Answer.Failed<>(failure.reason(), failure.message());
     }
 

@@ -14,13 +14,13 @@ import java.util.function.Consumer;
  * Targets one member of the ring. While the client has no connection to it, another node relays the request, which must
  * therefore be idempotent.
  */
-final class MemberTarget implements Attempts.Target {
-    private final Nodes nodes;
+final class MemberTarget implements RetryingCall.Target {
+    private final NodePool nodes;
     private final String storeId;
     private final Node initial;
 
     /** @param initial the member's node when the request started; used if the member is removed from the ring */
-    MemberTarget(Nodes nodes, String storeId, Node initial) {
+    MemberTarget(NodePool nodes, String storeId, Node initial) {
         this.nodes = nodes;
         this.storeId = storeId;
         this.initial = initial;
@@ -44,11 +44,11 @@ final class MemberTarget implements Attempts.Target {
             Q request,
             long timeoutNanos,
             String traceparent,
-            Consumer<UnaryCall.Answer<R>> then) {
+            Consumer<UnaryCall.CallResult<R>> callback) {
         Node member = choose(tried);
         Node relay = member.isReady() ? member : nodes.chooseAny(Set.of());
         if (relay.equals(member) || !relay.isReady()) {
-            member.send(method, request, timeoutNanos, traceparent, then);
+            member.send(method, request, timeoutNanos, traceparent, callback);
             return;
         }
         RelayRequest relayed = RelayRequest.newBuilder()
@@ -58,30 +58,31 @@ final class MemberTarget implements Attempts.Target {
                 .build();
         relay.send(RelayServiceGrpc.getRelayMethod(), relayed, timeoutNanos, traceparent, answer -> {
             switch (answer) {
-                case UnaryCall.Answer.Got(RelayResponse response, Node _) ->
-                    then.accept(parsed(method, response, member));
+                case UnaryCall.CallResult.Success(RelayResponse response, Node _) ->
+                    callback.accept(parsed(method, response, member));
                 // Earlier releases have no RelayService.
-                case UnaryCall.Answer.Missed(CallFailure failure, Node _)
+                case UnaryCall.CallResult.Failed(CallFailure failure, Node _)
                 when failure.reason().equals(ClientReason.PROTOCOL.name()) ->
-                    member.send(method, request, timeoutNanos, traceparent, then);
-                case UnaryCall.Answer.Missed(CallFailure failure, Node _) ->
-                    then.accept(new UnaryCall.Answer.Missed<>(ofMember(failure, member, relay), member));
+                    member.send(method, request, timeoutNanos, traceparent, callback);
+                case UnaryCall.CallResult.Failed(CallFailure failure, Node _) ->
+                    callback.accept(new UnaryCall.CallResult.Failed<>(toMemberFailure(failure, member, relay), member));
             }
         });
     }
 
-    private static <R> UnaryCall.Answer<R> parsed(MethodDescriptor<?, R> method, RelayResponse response, Node member) {
+    private static <R> UnaryCall.CallResult<R> parsed(
+            MethodDescriptor<?, R> method, RelayResponse response, Node member) {
         try {
-            return new UnaryCall.Answer.Got<>(
+            return new UnaryCall.CallResult.Success<>(
                     method.parseResponse(response.getResponse().newInput()), member);
         } catch (StatusRuntimeException malformed) {
-            return new UnaryCall.Answer.Missed<>(
+            return new UnaryCall.CallResult.Failed<>(
                     CallFailure.of(ClientReason.PROTOCOL, "the relayed response of " + member + " is malformed"),
                     member);
         }
     }
 
-    private static CallFailure ofMember(CallFailure failure, Node member, Node relay) {
+    private static CallFailure toMemberFailure(CallFailure failure, Node member, Node relay) {
         return failure.reason().equals(Reason.PEER_LOST.name())
                 ? new CallFailure(
                         ClientReason.NODE_UNREACHABLE.name(),

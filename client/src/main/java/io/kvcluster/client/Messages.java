@@ -39,7 +39,7 @@ final class Messages {
     }
 
     /** Also sets the remaining time as the TTL, for nodes of earlier releases. */
-    static PutRequest until(Instant expiresAt, PutRequest put) {
+    static PutRequest withExpiry(Instant expiresAt, PutRequest put) {
         long millis = Math.max(1, expiresAt.toEpochMilli());
         return put.toBuilder()
                 .setExpiresAtMillis(millis)
@@ -71,7 +71,7 @@ final class Messages {
 
     static PutRequest putIf(Condition condition, PutRequest put) {
         PutRequest.Builder request = put.toBuilder();
-        OptionalLong version = expected(condition);
+        OptionalLong version = expectedVersion(condition);
         return version.isPresent()
                 ? request.setIfVersion(version.getAsLong()).build()
                 : request.setIfExists(true).build();
@@ -79,7 +79,7 @@ final class Messages {
 
     static DeleteRequest deleteIf(Condition condition, DeleteRequest delete) {
         DeleteRequest.Builder request = delete.toBuilder();
-        OptionalLong version = expected(condition);
+        OptionalLong version = expectedVersion(condition);
         return version.isPresent()
                 ? request.setIfVersion(version.getAsLong()).build()
                 : request.setIfExists(true).build();
@@ -108,7 +108,7 @@ final class Messages {
 
     private static BatchOperation itemIf(Condition condition, BatchOperation write) {
         BatchOperation.Builder operation = write.toBuilder();
-        OptionalLong version = expected(condition);
+        OptionalLong version = expectedVersion(condition);
         if (write.hasPut()) {
             BatchPut.Builder put = operation.getPutBuilder();
             version.ifPresentOrElse(put::setIfVersion, () -> put.setIfExists(true));
@@ -120,7 +120,7 @@ final class Messages {
     }
 
     /** Returns the required version (0 for no value), or empty if any value satisfies the condition. */
-    private static OptionalLong expected(Condition condition) {
+    private static OptionalLong expectedVersion(Condition condition) {
         return switch (condition) {
             case Condition.Version(long version) -> OptionalLong.of(version);
             case Condition.Absent _ -> OptionalLong.of(0);
@@ -144,22 +144,22 @@ final class Messages {
         return new WriteOutcome.Applied(response.getVersion(), response.getContext(), servedBy(response.getServedBy()));
     }
 
-    static GetOutcome notRead(CallFailure failure) {
+    static GetOutcome readFailure(CallFailure failure) {
         return failure.isNotFound()
                 ? new GetOutcome.NotFound(failure.context())
                 : new GetOutcome.Failed(failure.reason(), failure.message(), failure.retryable());
     }
 
-    static WriteOutcome notWritten(CallFailure failure) {
+    static WriteOutcome writeFailure(CallFailure failure) {
         return failure.nothingApplied()
                 ? new WriteOutcome.NotApplied(failure.reason(), failure.message(), failure.retryable())
                 : new WriteOutcome.Unknown(failure.reason(), failure.message());
     }
 
-    static ConditionalOutcome notWrittenIf(CallFailure failure) {
+    static ConditionalOutcome conditionalWriteFailure(CallFailure failure) {
         return failure.isMismatch()
                 ? new ConditionalOutcome.Mismatch(failure.version())
-                : new ConditionalOutcome.Ended(notWritten(failure));
+                : new ConditionalOutcome.Ended(writeFailure(failure));
     }
 
     private static ServedBy servedBy(io.kvcluster.proto.kv.ServedBy served) {

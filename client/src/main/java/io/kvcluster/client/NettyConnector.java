@@ -21,19 +21,19 @@ import java.util.function.Function;
 
 /** Creates TCP channels that share a few event loops and have gRPC's own retries disabled. */
 final class NettyConnector implements Function<Address, Connection>, AutoCloseable {
-    private static final int MOST_MESSAGE_BYTES = 64 << 20; // 32 siblings of 1 MiB, plus headroom
+    private static final int MAX_MESSAGE_BYTES = 64 << 20; // 32 siblings of 1 MiB, plus headroom
 
     /**
      * The idle time before a keepalive ping. Firewalls, NATs and load balancers can drop a connection silently. Servers
      * permit a ping every 5 s, but gRPC enforces a minimum of 10 s.
      */
-    private static final Duration ASK_AFTER = Duration.ofSeconds(10);
+    private static final Duration KEEPALIVE_TIME = Duration.ofSeconds(10);
 
     /**
      * The connection is closed if a ping is not acknowledged within this time. Pings do not queue behind requests, so
      * even a slow server responds much sooner.
      */
-    private static final Duration GIVE_UP_AFTER = Duration.ofSeconds(5);
+    private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(5);
 
     private final boolean sessions;
     private final EventLoopGroup threads;
@@ -51,19 +51,19 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
 
     @Override
     public Connection apply(Address address) {
-        EventLoop turns = threads.next();
+        EventLoop eventLoop = threads.next();
         ManagedChannel channel = NettyChannelBuilder.forTarget(target(address))
-                .eventLoopGroup(turns)
+                .eventLoopGroup(eventLoop)
                 .channelType(channelType, InetSocketAddress.class)
                 .directExecutor()
                 .usePlaintext()
                 .disableRetry()
-                .keepAliveTime(ASK_AFTER.toSeconds(), TimeUnit.SECONDS)
-                .keepAliveTimeout(GIVE_UP_AFTER.toSeconds(), TimeUnit.SECONDS)
+                .keepAliveTime(KEEPALIVE_TIME.toSeconds(), TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
-                .maxInboundMessageSize(MOST_MESSAGE_BYTES)
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .build();
-        return new Connection(channel, sessions ? turns : null);
+        return new Connection(channel, sessions ? eventLoop : null);
     }
 
     /** Builds a gRPC target URI, escaping the brackets of an IPv6 address. */

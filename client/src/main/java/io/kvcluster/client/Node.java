@@ -22,52 +22,55 @@ import java.util.function.LongSupplier;
  */
 final class Node {
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final int PROVEN = 64;
+    private static final int SLOW_START_RESPONSES = 64;
     private static final long UNREACHABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long MAX_NUDGE_NANOS = TimeUnit.SECONDS.toNanos(15);
-    private static final long MIN_NUDGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long MIN_RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Address address;
-    private final List<Lane> lanes;
+    private final List<NodeChannel> channels;
     private final LongSupplier nanoTime;
     private final AtomicInteger next = new AtomicInteger();
-    private final AtomicInteger waiting = new AtomicInteger();
-    /** Key requests served since the node recovered. Slow start ends at {@link #PROVEN}. */
-    private final AtomicInteger served = new AtomicInteger(PROVEN);
+    private final AtomicInteger inFlight = new AtomicInteger();
+    /** Key requests served since the node recovered. Slow start ends at {@link #SLOW_START_RESPONSES}. */
+    private final AtomicInteger responsesSinceRecovery = new AtomicInteger(SLOW_START_RESPONSES);
 
     private final AtomicBoolean probing = new AtomicBoolean();
-    private volatile long lastSign;
+    private volatile long lastActivityNanos;
     private volatile long unreachableFrom;
     private volatile boolean suspect;
-    private volatile long nudgeAt;
-    private volatile long nudgeDelay = MIN_NUDGE_NANOS;
+    private volatile long reconnectAtNanos;
+    private volatile long reconnectDelayNanos = MIN_RECONNECT_NANOS;
 
     Node(Address address, List<Connection> connections, LongSupplier nanoTime) {
         this.address = address;
-        this.lanes = connections.stream()
-                .map(connection -> new Lane(connection, nanoTime))
+        this.channels = connections.stream()
+                .map(connection -> new NodeChannel(connection, nanoTime))
                 .toList();
         this.nanoTime = nanoTime;
-        this.lastSign = nanoTime.getAsLong();
-        this.nudgeAt = lastSign;
-        this.unreachableFrom = lastSign;
+        this.lastActivityNanos = nanoTime.getAsLong();
+        this.reconnectAtNanos = lastActivityNanos;
+        this.unreachableFrom = lastActivityNanos;
     }
 
     Address address() {
         return address;
     }
 
-    private Lane lane() {
-        return lanes.size() == 1 ? lanes.getFirst() : lanes.get(Math.floorMod(next.getAndIncrement(), lanes.size()));
+    private NodeChannel nextChannel() {
+        return channels.size() == 1
+                ? channels.getFirst()
+                : channels.get(Math.floorMod(next.getAndIncrement(), channels.size()));
     }
 
     /**
      * Sends one request, over the session if possible and as a unary call otherwise.
      *
-     * @param then called exactly once, on a network thread or on the calling thread
+     * @param callback called exactly once, on a network thread or on the calling thread
      */
-    <Q, R> void send(MethodDescriptor<Q, R> method, Q request, long timeoutNanos, Consumer<UnaryCall.Answer<R>> then) {
-        send(method, request, timeoutNanos, "", then);
+    <Q, R> void send(
+            MethodDescriptor<Q, R> method, Q request, long timeoutNanos, Consumer<UnaryCall.CallResult<R>> callback) {
+        send(method, request, timeoutNanos, "", callback);
     }
 
     /** @param traceparent the caller's span; empty for none */
@@ -76,35 +79,35 @@ final class Node {
             Q request,
             long timeoutNanos,
             String traceparent,
-            Consumer<UnaryCall.Answer<R>> then) {
-        Lane lane = lane();
+            Consumer<UnaryCall.CallResult<R>> callback) {
+        NodeChannel lane = nextChannel();
         Session session = lane.session(this);
-        if (session == null || !session.offer(request, timeoutNanos, traceparent, then)) {
-            UnaryCall.send(this, lane.channel(), method, request, timeoutNanos, traceparent, then);
+        if (session == null || !session.offer(request, timeoutNanos, traceparent, callback)) {
+            UnaryCall.send(this, lane.channel(), method, request, timeoutNanos, traceparent, callback);
         }
     }
 
     /** Returns whether the node is connected, trusted, responsive and below its slow-start limit. */
-    boolean isGood() {
-        return isReady() && !suspect && !isSilent() && hasRoom();
+    boolean isHealthy() {
+        return isReady() && !suspect && !isSilent() && isBelowSlowStartLimit();
     }
 
     /**
      * Returns whether the node can be used as a leader. Suspicion and slow start are ignored, because no other node can
      * take the request.
      */
-    boolean canLead() {
+    boolean isUsableAsLeader() {
         return isReady() && !isSilent();
     }
 
-    private boolean hasRoom() {
-        int proven = served.get();
-        return proven >= PROVEN || waiting.get() <= proven;
+    private boolean isBelowSlowStartLimit() {
+        int proven = responsesSinceRecovery.get();
+        return proven >= SLOW_START_RESPONSES || inFlight.get() <= proven;
     }
 
     /** Returns whether the first channel is connected. */
     boolean isReady() {
-        return lanes.getFirst().channel().getState(false) == ConnectivityState.READY;
+        return channels.getFirst().channel().getState(false) == ConnectivityState.READY;
     }
 
     /** Returns whether the node was never connected, or has been disconnected for longer than a failover takes. */
@@ -113,26 +116,26 @@ final class Node {
     }
 
     /** Marks the node as suspect. Other nodes are preferred until a probe succeeds. */
-    void distrust() {
+    void markSuspect() {
         suspect = true;
     }
 
     /** Must be called before each request is sent. */
-    void asked() {
-        if (waiting.getAndIncrement() == 0) {
-            lastSign = nanoTime.getAsLong();
+    void onRequestStarted() {
+        if (inFlight.getAndIncrement() == 0) {
+            lastActivityNanos = nanoTime.getAsLong();
         }
     }
 
     /**
      * Must be called when a request completes.
      *
-     * @param byNode whether the node responded
+     * @param responded whether the node responded
      */
-    void ended(boolean byNode) {
-        waiting.getAndDecrement();
-        if (byNode) {
-            lastSign = nanoTime.getAsLong();
+    void onRequestFinished(boolean responded) {
+        inFlight.getAndDecrement();
+        if (responded) {
+            lastActivityNanos = nanoTime.getAsLong();
         }
     }
 
@@ -140,35 +143,35 @@ final class Node {
      * Advances slow start after a response to a key request, including a rejection. Discovery responses do not count,
      * because they say little about the node's speed.
      */
-    void served() {
-        if (served.get() < PROVEN) {
-            served.incrementAndGet();
+    void recordServed() {
+        if (responsesSinceRecovery.get() < SLOW_START_RESPONSES) {
+            responsesSinceRecovery.incrementAndGet();
         }
     }
 
-    /** Returns whether a probe is due. If so, the caller must send one and then call {@link #probed}. */
+    /** Returns whether a probe is due. If so, the caller must send one and then call {@link #onProbeResult}. */
     boolean beginProbe() {
         suspect |= isSilent();
         return suspect && isReady() && probing.compareAndSet(false, true);
     }
 
-    void probed(boolean good) {
+    void onProbeResult(boolean good) {
         if (good && suspect) {
-            served.set(0);
+            responsesSinceRecovery.set(0);
             suspect = false;
         }
         probing.set(false);
     }
 
     private boolean isSilent() {
-        return waiting.get() > 0 && nanoTime.getAsLong() - lastSign > SILENCE_NANOS;
+        return inFlight.get() > 0 && nanoTime.getAsLong() - lastActivityNanos > SILENCE_NANOS;
     }
 
     /** Connects idle channels and resets the backoff of failed ones, at intervals that grow from 1 s to 15 s. */
-    void nudge() {
+    void reconnect() {
         long now = nanoTime.getAsLong();
-        boolean due = now - nudgeAt >= 0;
-        for (Lane lane : lanes) {
+        boolean due = now - reconnectAtNanos >= 0;
+        for (NodeChannel lane : channels) {
             ManagedChannel channel = lane.channel();
             if (channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE && due) {
                 channel.resetConnectBackoff();
@@ -176,31 +179,31 @@ final class Node {
         }
         if (isReady()) {
             unreachableFrom = now + UNREACHABLE_NANOS;
-            nudgeSoon();
+            resetReconnectDelay();
         } else if (due) {
-            nudgeAt = now + nudgeDelay;
-            nudgeDelay = Math.min(2 * nudgeDelay, MAX_NUDGE_NANOS);
+            reconnectAtNanos = now + reconnectDelayNanos;
+            reconnectDelayNanos = Math.min(2 * reconnectDelayNanos, MAX_RECONNECT_NANOS);
         }
     }
 
     /** Resets the reconnect interval, because the node is probably available again. */
-    void nudgeSoon() {
-        nudgeDelay = MIN_NUDGE_NANOS;
-        nudgeAt = nanoTime.getAsLong();
+    void resetReconnectDelay() {
+        reconnectDelayNanos = MIN_RECONNECT_NANOS;
+        reconnectAtNanos = nanoTime.getAsLong();
     }
 
     /** Shuts down gracefully: operations in flight may finish. */
-    void retire() {
-        lanes.forEach(Lane::retire);
+    void shutdown() {
+        channels.forEach(NodeChannel::shutdown);
     }
 
     void close() {
-        lanes.forEach(lane -> lane.channel().shutdownNow());
+        channels.forEach(lane -> lane.channel().shutdownNow());
     }
 
     /** Waits after {@link #close} for the channels to terminate, up to the given time for each. */
     void awaitClosed(long nanos) throws InterruptedException {
-        for (Lane lane : lanes) {
+        for (NodeChannel lane : channels) {
             boolean _ = lane.channel().awaitTermination(nanos, TimeUnit.NANOSECONDS);
         }
     }

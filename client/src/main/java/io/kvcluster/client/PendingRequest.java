@@ -9,27 +9,27 @@ final class PendingRequest {
     final SessionRequest.Builder request;
     final SessionAnswer.OutcomeCase expected;
     final long deadline;
-    private final Consumer<UnaryCall.Answer<Object>> then;
+    private final Consumer<UnaryCall.CallResult<Object>> callback;
 
     /** @param deadline in nanoseconds on the client's monotonic clock */
     PendingRequest(
             SessionRequest.Builder request,
             SessionAnswer.OutcomeCase expected,
             long deadline,
-            Consumer<UnaryCall.Answer<Object>> then) {
+            Consumer<UnaryCall.CallResult<Object>> callback) {
         this.request = request;
         this.expected = expected;
         this.deadline = deadline;
-        this.then = then;
+        this.callback = callback;
     }
 
-    void got(Object response, Node node) {
-        node.ended(true);
-        then.accept(new UnaryCall.Answer.Got<>(response, node));
+    void complete(Object response, Node node) {
+        node.onRequestFinished(true);
+        callback.accept(new UnaryCall.CallResult.Success<>(response, node));
     }
 
-    void missed(CallFailure failure, Node node) {
-        node.ended(!failure.nodeSuspect());
-        then.accept(new UnaryCall.Answer.Missed<>(failure, node));
+    void fail(CallFailure failure, Node node) {
+        node.onRequestFinished(!failure.nodeSuspect());
+        callback.accept(new UnaryCall.CallResult.Failed<>(failure, node));
     }
 }

@@ -14,33 +14,33 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingRequests {
     private @Nullable PendingRequest[] slots = new @Nullable PendingRequest[64];
-    private int[] numbers = new int[64];
+    private int[] sequences = new int[64];
     private int[] free = new int[64];
     private int freeCount;
-    private int highest;
-    private int number;
+    private int slotCount;
+    private int lastSequence;
 
     /** Adds a request and returns its ID, which is never 0. */
     long add(PendingRequest request) {
         int slot = freeCount > 0 ? free[--freeCount] : newSlot();
-        number = number == Integer.MAX_VALUE ? 1 : number + 1;
+        lastSequence = lastSequence == Integer.MAX_VALUE ? 1 : lastSequence + 1;
         slots[slot] = request;
-        numbers[slot] = number;
-        return ((long) number << Integer.SIZE) | slot;
+        sequences[slot] = lastSequence;
+        return ((long) lastSequence << Integer.SIZE) | slot;
     }
 
     private int newSlot() {
-        if (highest == slots.length) {
-            slots = Arrays.copyOf(slots, 2 * highest);
-            numbers = Arrays.copyOf(numbers, 2 * highest);
-            free = Arrays.copyOf(free, 2 * highest);
+        if (slotCount == slots.length) {
+            slots = Arrays.copyOf(slots, 2 * slotCount);
+            sequences = Arrays.copyOf(sequences, 2 * slotCount);
+            free = Arrays.copyOf(free, 2 * slotCount);
         }
-        return highest++;
+        return slotCount++;
     }
 
     @Nullable PendingRequest remove(long id) {
         int slot = (int) id;
-        if (slot < 0 || slot >= highest || numbers[slot] != (int) (id >>> Integer.SIZE)) {
+        if (slot < 0 || slot >= slotCount || sequences[slot] != (int) (id >>> Integer.SIZE)) {
             return null;
         }
         return take(slot);
@@ -56,10 +56,10 @@ final class PendingRequests {
     }
 
     boolean isEmpty() {
-        return freeCount == highest;
+        return freeCount == slotCount;
     }
 
-    void removeDue(long now, Consumer<PendingRequest> each) {
+    void removeExpired(long now, Consumer<PendingRequest> each) {
         removeIf(request -> request.deadline - now <= 0, each);
     }
 
@@ -70,7 +70,7 @@ final class PendingRequests {
     /** Removes all matching requests before invoking any callback, because callbacks may add requests. */
     private void removeIf(Predicate<PendingRequest> which, Consumer<PendingRequest> each) {
         List<PendingRequest> taken = new ArrayList<>();
-        for (int slot = 0; slot < highest; slot++) {
+        for (int slot = 0; slot < slotCount; slot++) {
             PendingRequest request = slots[slot];
             if (request != null && which.test(request)) {
                 slots[slot] = null;

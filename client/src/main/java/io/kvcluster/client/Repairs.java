@@ -23,12 +23,12 @@ public final class Repairs {
 
     /** Sends a repair request to the member with this store ID. A repair that is already running continues. */
     public CompletableFuture<KvClient.Answer<RepairResponse>> start(String storeId, RepairRequest request) {
-        return client.ask(storeId, RepairServiceGrpc.getStartRepairMethod(), request, timeout);
+        return client.query(storeId, RepairServiceGrpc.getStartRepairMethod(), request, timeout);
     }
 
     /** Returns a member's repair status, optionally with details for each partition. */
     public CompletableFuture<KvClient.Answer<GetRepairResponse>> look(String storeId, boolean withPartitions) {
-        return client.ask(
+        return client.query(
                 storeId,
                 RepairServiceGrpc.getGetRepairMethod(),
                 GetRepairRequest.newBuilder().setWithPartitions(withPartitions).build(),

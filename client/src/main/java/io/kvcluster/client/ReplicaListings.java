@@ -32,7 +32,7 @@ public final class ReplicaListings {
     /** The ring epoch of the node behind each configured address; 0 if that node has no ring or does not respond. */
     public List<CompletableFuture<Long>> ringEpochsOfSeeds(Duration timeout) {
         return IntStream.range(0, seeds())
-                .mapToObj(seed -> client.askSeed(
+                .mapToObj(seed -> client.querySeed(
                                 seed,
                                 ClusterServiceGrpc.getGetNodesMethod(),
                                 GetNodesRequest.getDefaultInstance(),
@@ -48,7 +48,7 @@ public final class ReplicaListings {
      * accepted.
      */
     public CompletableFuture<Answer<ListKeysResponse>> page(String storeId, ListKeysRequest request, Duration timeout) {
-        return client.ask(storeId, KvServiceGrpc.getListKeysMethod(), request, timeout)
+        return client.query(storeId, KvServiceGrpc.getListKeysMethod(), request, timeout)
                 .thenApply(answer -> verified(answer, storeId, true));
     }
 
@@ -59,7 +59,7 @@ public final class ReplicaListings {
      */
     public CompletableFuture<Answer<ListKeysResponse>> pageThroughSeed(
             int seed, String storeId, ListKeysRequest request, Duration timeout) {
-        return client.askSeed(seed, KvServiceGrpc.getListKeysMethod(), request, timeout)
+        return client.querySeed(seed, KvServiceGrpc.getListKeysMethod(), request, timeout)
                 .thenApply(answer -> verified(answer, storeId, false));
     }
 
@@ -67,7 +67,7 @@ public final class ReplicaListings {
         if (!(answer instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page))) {
             return answer;
         }
-        client.sawRingEpoch(page.getRingEpoch());
+        client.onRingEpoch(page.getRingEpoch());
         if (page.getStoreId().equals(storeId)
                 || (ownAddress && page.getStoreId().isEmpty())) {
             return answer;

@@ -32,7 +32,7 @@ import java.util.function.LongSupplier;
 final class Session extends ClientCall.Listener<SessionAnswers> {
     private static final int MESSAGE_BYTES = 256 << 10;
     /** Larger requests use a unary call, so that an oversized request cannot terminate the session. */
-    private static final int MOST_REQUEST_BYTES = 1 << 20;
+    private static final int MAX_REQUEST_BYTES = 1 << 20;
 
     private static final long EXPIRE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -43,25 +43,25 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         ENDED
     }
 
-    private final Lane lane;
+    private final NodeChannel channel;
     private final Node node;
-    private final EventLoop turns;
+    private final EventLoop eventLoop;
     private final LongSupplier nanoTime;
     private final ConcurrentLinkedQueue<PendingRequest> queue = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean awake = new AtomicBoolean();
+    private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private volatile State state = State.OPENING;
 
     // Confined to the event loop.
     private final PendingRequests pending = new PendingRequests();
     private final ClientCall<SessionRequests, SessionAnswers> call;
-    private boolean expiring;
+    private boolean expiryScheduled;
 
-    Session(Lane lane, Node node, EventLoop turns, LongSupplier nanoTime) {
-        this.lane = lane;
+    Session(NodeChannel channel, Node node, EventLoop eventLoop, LongSupplier nanoTime) {
+        this.channel = channel;
         this.node = node;
-        this.turns = turns;
+        this.eventLoop = eventLoop;
         this.nanoTime = nanoTime;
-        this.call = lane.channel().newCall(KvServiceGrpc.getSessionMethod(), CallOptions.DEFAULT);
+        this.call = channel.channel().newCall(KvServiceGrpc.getSessionMethod(), CallOptions.DEFAULT);
     }
 
     void start() {
@@ -76,7 +76,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     }
 
     /** Stops accepting requests. The stream closes after the pending requests have completed. Thread-safe. */
-    void end() {
+    void closeGracefully() {
         boolean _ = onNetworkThread(() -> {
             switch (state) {
                 case OPENING -> call.cancel("the session is no longer needed", null);
@@ -89,13 +89,12 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     /**
      * Queues a request. Thread-safe.
      *
-     * @param then called exactly once on the event loop if this method returns true
+     * @param callback called exactly once on the event loop if this method returns true
      * @return false, without side effects, if the session is not open or does not support the request
      */
-    <R> boolean offer(Object request, long timeoutNanos, String traceparent, Consumer<UnaryCall.Answer<R>> then) {
-        if (!isOpen()
-                || !(request instanceof MessageLite message)
-                || message.getSerializedSize() > MOST_REQUEST_BYTES) {
+    <R> boolean offer(
+            Object request, long timeoutNanos, String traceparent, Consumer<UnaryCall.CallResult<R>> callback) {
+        if (!isOpen() || !(request instanceof MessageLite message) || message.getSerializedSize() > MAX_REQUEST_BYTES) {
             return false;
         }
         SessionRequest.Builder wrapped = SessionRequest.newBuilder();
@@ -120,20 +119,20 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         if (!traceparent.isEmpty()) {
             wrapped.setTraceparent(traceparent);
         }
-        node.asked();
-        queue.add(new PendingRequest(wrapped, expected, nanoTime.getAsLong() + timeoutNanos, untyped(then)));
-        wake();
+        node.onRequestStarted();
+        queue.add(new PendingRequest(wrapped, expected, nanoTime.getAsLong() + timeoutNanos, untyped(callback)));
+        scheduleFlush();
         return true;
     }
 
     /** The cast is safe because a response is delivered only if its case is the expected one. */
     @SuppressWarnings("unchecked")
-    private static <R> Consumer<UnaryCall.Answer<Object>> untyped(Consumer<UnaryCall.Answer<R>> then) {
-        return (Consumer<UnaryCall.Answer<Object>>) (Consumer<?>) then;
+    private static <R> Consumer<UnaryCall.CallResult<Object>> untyped(Consumer<UnaryCall.CallResult<R>> callback) {
+        return (Consumer<UnaryCall.CallResult<Object>>) (Consumer<?>) callback;
     }
 
-    private void wake() {
-        if (!awake.get() && awake.compareAndSet(false, true) && !onNetworkThread(this::flush)) {
+    private void scheduleFlush() {
+        if (!flushScheduled.get() && flushScheduled.compareAndSet(false, true) && !onNetworkThread(this::flush)) {
             state = State.ENDED;
             flush(); // The client is closed and its event loops have stopped, so this thread must drain the queue.
         }
@@ -141,7 +140,7 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     private boolean onNetworkThread(Runnable task) {
         try {
-            turns.execute(task);
+            eventLoop.execute(task);
             return true;
         } catch (RejectedExecutionException closed) {
             return false;
@@ -154,16 +153,16 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         do {
             while (!queue.isEmpty()) {
                 if (state != State.OPEN) {
-                    refuseQueued();
+                    failQueued();
                 } else if (call.isReady()) {
                     call.sendMessage(nextMessage());
                 } else {
-                    expireLater();
+                    scheduleExpiry();
                     return; // The flag stays set: onReady or onClose calls this method again.
                 }
             }
-            awake.set(false);
-        } while (!queue.isEmpty() && awake.compareAndSet(false, true));
+            flushScheduled.set(false);
+        } while (!queue.isEmpty() && flushScheduled.compareAndSet(false, true));
     }
 
     private SessionRequests nextMessage() {
@@ -182,14 +181,14 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
             bytes += request.getSerializedSize();
             message.addRequests(request);
         }
-        expireLater();
+        scheduleExpiry();
         return message.build();
     }
 
-    private void refuseQueued() {
+    private void failQueued() {
         for (PendingRequest next = queue.poll(); next != null; next = queue.poll()) {
             boolean broken = state == State.ENDED;
-            next.missed(
+            next.fail(
                     new CallFailure(
                             ClientReason.NODE_UNREACHABLE.name(),
                             "cannot reach " + node + ": its session ended",
@@ -201,15 +200,15 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     }
 
     /** Schedules the expiry of overdue requests, and repeats it while any request is pending. */
-    private void expireLater() {
-        if (!expiring) {
-            expiring = true;
-            turns.schedule(
+    private void scheduleExpiry() {
+        if (!expiryScheduled) {
+            expiryScheduled = true;
+            eventLoop.schedule(
                     () -> {
-                        expiring = false;
+                        expiryScheduled = false;
                         expire(nanoTime.getAsLong());
                         if (!pending.isEmpty() || !queue.isEmpty()) {
-                            expireLater();
+                            scheduleExpiry();
                         }
                     },
                     EXPIRE_EVERY_NANOS,
@@ -218,17 +217,17 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
     }
 
     private void expire(long now) {
-        pending.removeDue(now, late -> late.missed(tooLate(true), node));
+        pending.removeExpired(now, late -> late.fail(timeoutFailure(true), node));
         for (Iterator<PendingRequest> all = queue.iterator(); all.hasNext(); ) {
             PendingRequest next = all.next();
             if (next.deadline - now <= 0) {
                 all.remove();
-                next.missed(tooLate(false), node);
+                next.fail(timeoutFailure(false), node);
             }
         }
     }
 
-    private CallFailure tooLate(boolean sent) {
+    private CallFailure timeoutFailure(boolean sent) {
         return CallFailure.of(
                 Status.DEADLINE_EXCEEDED.withDescription("the request timed out"),
                 new Metadata(),
@@ -253,11 +252,11 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         for (SessionAnswer answer : message.getAnswersList()) {
             PendingRequest waiting = pending.remove(answer.getId());
             if (waiting != null) {
-                answered(waiting, answer);
+                onResponse(waiting, answer);
             }
         }
         if (message.getClosing() && state == State.OPEN) {
-            node.distrust(); // The node is shutting down.
+            node.markSuspect(); // The node is shutting down.
             halfClose();
         }
         call.request(1);
@@ -269,13 +268,13 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         flush();
     }
 
-    private void answered(PendingRequest waiting, SessionAnswer answer) {
+    private void onResponse(PendingRequest waiting, SessionAnswer answer) {
         if (answer.getOutcomeCase() == waiting.expected) {
-            waiting.got(answer.hasGot() ? answer.getGot() : answer.getWritten(), node);
+            waiting.complete(answer.hasGot() ? answer.getGot() : answer.getWritten(), node);
         } else if (answer.hasFailure()) {
-            waiting.missed(CallFailure.ofSession(answer.getFailure()), node);
+            waiting.fail(CallFailure.ofSession(answer.getFailure()), node);
         } else {
-            waiting.missed(
+            waiting.fail(
                     new CallFailure(
                             ClientReason.PROTOCOL.name(),
                             node + " sent a response of the wrong type",
@@ -288,18 +287,18 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        if (!turns.inEventLoop() && onNetworkThread(() -> over(status))) {
+        if (!eventLoop.inEventLoop() && onNetworkThread(() -> handleClose(status))) {
             return;
         }
-        over(status);
+        handleClose(status);
     }
 
-    private void over(Status status) {
+    private void handleClose(Status status) {
         state = State.ENDED;
-        lane.ended(this, status.getCode() == Status.Code.UNIMPLEMENTED);
-        Status why = status.isOk() ? Status.UNAVAILABLE.withDescription("the session ended") : status;
-        CallFailure failure = CallFailure.of(why, new Metadata(), true, node.toString());
-        pending.removeAll(lost -> lost.missed(failure, node));
+        channel.onSessionClosed(this, status.getCode() == Status.Code.UNIMPLEMENTED);
+        Status cause = status.isOk() ? Status.UNAVAILABLE.withDescription("the session ended") : status;
+        CallFailure failure = CallFailure.of(cause, new Metadata(), true, node.toString());
+        pending.removeAll(lost -> lost.fail(failure, node));
         flush();
     }
 }

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Creates the node selection strategies for the different kinds of request. */
-record Targets(Nodes nodes) {
+record Targets(NodePool nodes) {
     /** Prefers the replicas of the key. */
-    Attempts.Target ofKey(ByteString key) {
+    RetryingCall.Target ofKey(ByteString key) {
         byte[] bytes = key.toByteArray();
-        return new Attempts.Target() {
+        return new RetryingCall.Target() {
             @Override
             public Node choose(Set<Node> tried) {
                 return nodes.choose(bytes, tried);
@@ -21,14 +21,14 @@ record Targets(Nodes nodes) {
             }
 
             @Override
-            public boolean canAsk(String leader) {
-                return nodes.leads(bytes, leader) || nodes.forwardsToLeader();
+            public boolean followRedirect(String leader) {
+                return nodes.recordLeader(bytes, leader) || nodes.forwardsToLeader();
             }
         };
     }
 
-    Attempts.Target any() {
-        return new Attempts.Target() {
+    RetryingCall.Target any() {
+        return new RetryingCall.Target() {
             @Override
             public Node choose(Set<Node> tried) {
                 return nodes.chooseAny(tried);
@@ -42,12 +42,12 @@ record Targets(Nodes nodes) {
     }
 
     /** Empty if the ring has no such member. */
-    Optional<Attempts.Target> member(String storeId) {
+    Optional<RetryingCall.Target> member(String storeId) {
         return nodes.member(storeId).map(node -> new MemberTarget(nodes, storeId, node));
     }
 
-    static Attempts.Target only(Node node) {
-        return new Attempts.Target() {
+    static RetryingCall.Target only(Node node) {
+        return new RetryingCall.Target() {
             @Override
             public Node choose(Set<Node> tried) {
                 return node;

@@ -18,24 +18,24 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
             Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The result of an attempt. */
-    sealed interface Answer<R> {
-        record Got<R>(R response, Node node) implements Answer<R> {}
+    sealed interface CallResult<R> {
+        record Success<R>(R response, Node node) implements CallResult<R> {}
 
-        record Missed<R>(CallFailure failure, Node node) implements Answer<R> {}
+        record Failed<R>(CallFailure failure, Node node) implements CallResult<R> {}
     }
 
     private final Node node;
-    private final Consumer<Answer<R>> then;
-    private volatile boolean taken;
-    private volatile boolean left;
+    private final Consumer<CallResult<R>> callback;
+    private volatile boolean streamCreated;
+    private volatile boolean headersSent;
     private @Nullable R response;
 
-    private UnaryCall(Node node, Consumer<Answer<R>> then) {
+    private UnaryCall(Node node, Consumer<CallResult<R>> callback) {
         this.node = node;
-        this.then = then;
+        this.callback = callback;
     }
 
-    /** @param then called exactly once, on a network thread or on the calling thread */
+    /** @param callback called exactly once, on a network thread or on the calling thread */
     static <Q, R> void send(
             Node node,
             ManagedChannel channel,
@@ -43,8 +43,8 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
             Q request,
             long timeoutNanos,
             String traceparent,
-            Consumer<Answer<R>> then) {
-        UnaryCall<Q, R> listener = new UnaryCall<>(node, then);
+            Consumer<CallResult<R>> callback) {
+        UnaryCall<Q, R> listener = new UnaryCall<>(node, callback);
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
                 .withStreamTracerFactory(listener.new TransportWatch());
@@ -53,7 +53,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
         if (!traceparent.isEmpty()) {
             headers.put(TRACEPARENT, traceparent);
         }
-        node.asked();
+        node.onRequestStarted();
         call.start(listener, headers);
         call.request(2);
         call.sendMessage(request);
@@ -69,13 +69,13 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
     public void onClose(Status status, Metadata trailers) {
         R message = response;
         if (status.isOk() && message != null) {
-            node.ended(true);
-            then.accept(new Answer.Got<>(message, node));
+            node.onRequestFinished(true);
+            callback.accept(new CallResult.Success<>(message, node));
         } else {
             Status error = status.isOk() ? Status.INTERNAL.withDescription("the response has no message") : status;
             CallFailure failure = CallFailure.of(error, trailers, mayHaveBeenSent(error), node.toString());
-            node.ended(!failure.nodeSuspect());
-            then.accept(new Answer.Missed<>(failure, node));
+            node.onRequestFinished(!failure.nodeSuspect());
+            callback.accept(new CallResult.Failed<>(failure, node));
         }
     }
 
@@ -85,7 +85,7 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
      * its headers may still be sent.
      */
     private boolean mayHaveBeenSent(Status error) {
-        return error.getCode() == Status.Code.UNAVAILABLE ? left : taken;
+        return error.getCode() == Status.Code.UNAVAILABLE ? headersSent : streamCreated;
     }
 
     private final class TransportWatch extends ClientStreamTracer.Factory {
@@ -94,12 +94,12 @@ final class UnaryCall<Q, R> extends ClientCall.Listener<R> {
             return new ClientStreamTracer() {
                 @Override
                 public void streamCreated(Attributes transportAttributes, Metadata streamHeaders) {
-                    taken = true;
+                    streamCreated = true;
                 }
 
                 @Override
                 public void outboundHeaders() {
-                    left = true;
+                    headersSent = true;
                 }
             };
         }

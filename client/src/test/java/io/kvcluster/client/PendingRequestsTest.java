@@ -39,7 +39,7 @@ class PendingRequestsTest {
             }
             if (step % 500 == 0) {
                 List<PendingRequest> due = new ArrayList<>();
-                table.removeDue(50, due::add);
+                table.removeExpired(50, due::add);
                 List<PendingRequest> expected =
                         twin.values().stream().filter(one -> one.deadline <= 50).toList();
                 assertThat(due).containsExactlyInAnyOrderElementsOf(expected);

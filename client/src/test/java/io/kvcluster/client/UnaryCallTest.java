@@ -59,8 +59,8 @@ class UnaryCallTest {
         server.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
     }
 
-    private CompletableFuture<UnaryCall.Answer<WriteResponse>> put() {
-        CompletableFuture<UnaryCall.Answer<WriteResponse>> answer = new CompletableFuture<>();
+    private CompletableFuture<UnaryCall.CallResult<WriteResponse>> put() {
+        CompletableFuture<UnaryCall.CallResult<WriteResponse>> answer = new CompletableFuture<>();
         UnaryCall.send(
                 node,
                 channel,
@@ -72,16 +72,16 @@ class UnaryCallTest {
         return answer;
     }
 
-    private static CallFailure failure(CompletableFuture<UnaryCall.Answer<WriteResponse>> answer) {
-        assertThat(answer).succeedsWithin(PATIENCE).isInstanceOf(UnaryCall.Answer.Missed.class);
-        return ((UnaryCall.Answer.Missed<WriteResponse>) answer.join()).failure();
+    private static CallFailure failure(CompletableFuture<UnaryCall.CallResult<WriteResponse>> answer) {
+        assertThat(answer).succeedsWithin(PATIENCE).isInstanceOf(UnaryCall.CallResult.Failed.class);
+        return ((UnaryCall.CallResult.Failed<WriteResponse>) answer.join()).failure();
     }
 
     @Test
     void aRequestThatTheConnectionTookAndNeverSentWasNotApplied() {
-        CompletableFuture<UnaryCall.Answer<WriteResponse>> sent = put();
+        CompletableFuture<UnaryCall.CallResult<WriteResponse>> sent = put();
         await().atMost(PATIENCE).until(() -> serving.size() == 1);
-        CompletableFuture<UnaryCall.Answer<WriteResponse>> waiting = put();
+        CompletableFuture<UnaryCall.CallResult<WriteResponse>> waiting = put();
         server.shutdown();
         assertThat(failure(waiting).nothingApplied()).isTrue();
         assertThat(failure(waiting).retryable()).isTrue();
@@ -92,7 +92,7 @@ class UnaryCallTest {
 
     @Test
     void aRequestThatWasSentAndWhoseConnectionBreaksMayHaveBeenApplied() {
-        CompletableFuture<UnaryCall.Answer<WriteResponse>> sent = put();
+        CompletableFuture<UnaryCall.CallResult<WriteResponse>> sent = put();
         await().atMost(PATIENCE).until(() -> serving.size() == 1);
         server.shutdownNow();
         assertThat(failure(sent).nothingApplied()).isFalse();

@@ -17,7 +17,7 @@ import java.util.List;
 final class Bootstrap {
     private static final String DEFINITION = "/io/kvcluster/crd/kvclusters.kvcluster.io-v1.yml";
     private static final WriteOptions OPTIONS =
-            new WriteOptions(false, "kv-local", true, WriteOptions.UnknownFields.IGNORE).pastWebhooks();
+            new WriteOptions(false, "kv-local", true, WriteOptions.UnknownFields.IGNORE).withoutWebhooks();
 
     private Bootstrap() {}
 

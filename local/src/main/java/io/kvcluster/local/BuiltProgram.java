@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The JAR, libraries and AOT cache of a module, in a built checkout or an unpacked release archive. */
-record BuiltProgram(Path jar, Path libraries, Path startCache) {
+record BuiltProgram(Path jar, Path libraries, Path aotCache) {
 
     /** @throws LocalException if the module has not been built */
     static BuiltProgram of(Path home, String module) {
@@ -34,23 +34,22 @@ record BuiltProgram(Path jar, Path libraries, Path startCache) {
      * Returns the JVM flag that selects the AOT cache, or empty if no cache is available. The first call after each
      * build creates the cache, which takes 20 to 30 seconds.
      *
-     * @param first called before the cache is created
+     * @param beforeTraining called before the cache is created
      */
-    Optional<String> startFlag(Runnable first, StartCache.Rehearsal rehearsal) {
+    Optional<String> aotCacheFlag(Runnable beforeTraining, AotCache.TrainingRun trainingRun) {
         try (Stream<Path> files = Files.list(libraries)) {
-            if (!StartCache.isFresh(
-                    startCache, Stream.concat(Stream.of(jar), files).toList())) {
+            if (!AotCache.isFresh(aotCache, Stream.concat(Stream.of(jar), files).toList())) {
                 if (!Files.isWritable(jar.toAbsolutePath().getParent())) {
                     return Optional.empty(); // Read-only installation: run without a cache.
                 }
-                first.run();
-                if (!StartCache.make(startCache, rehearsal)) {
+                beforeTraining.run();
+                if (!AotCache.create(aotCache, trainingRun)) {
                     return Optional.empty();
                 }
             }
         } catch (IOException e) {
             throw new LocalException("cannot read the program files in " + jar.getParent() + ": " + e, e);
         }
-        return Optional.of("-XX:AOTCache=" + startCache);
+        return Optional.of("-XX:AOTCache=" + aotCache);
     }
 }

@@ -55,7 +55,7 @@ final class ExposedService {
         return port;
     }
 
-    private static int namedPort(JsonNode pod, String name, int missing) {
+    private static int namedPort(JsonNode pod, String name, int defaultPort) {
         for (JsonNode container : Json.at(pod, "spec", "containers")) {
             for (JsonNode named : container.path("ports")) {
                 if (Json.text(named, "name").equals(name)) {
@@ -63,6 +63,6 @@ final class ExposedService {
                 }
             }
         }
-        return missing;
+        return defaultPort;
     }
 }

@@ -39,9 +39,9 @@ public final class LocalCluster implements AutoCloseable {
 
     private final LocalConfig config;
     private final Clock clock = Clock.systemUTC();
-    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     private final Kubelet kubelet;
-    private final ExposedService exposure;
+    private final ExposedService exposedService;
     private final Forwarder http;
     private final Forwarder grpc;
     private int apiPort;
@@ -55,44 +55,44 @@ public final class LocalCluster implements AutoCloseable {
         this.config = config;
         this.apiPort = config.ports().api();
         try {
-            opened(FolderLock.take(config.folder()));
-            this.kubelet = opened(Kubelet.start(new KubeletConfig(
-                    config.folder(),
+            register(StateDirectoryLock.acquire(config.stateDirectory()));
+            this.kubelet = register(Kubelet.start(new KubeletConfig(
+                    config.stateDirectory(),
                     config.java(),
                     config.images(),
                     config.shutdownGrace(),
-                    config.experiments(),
+                    config.faultInjection(),
                     clock,
                     RandomGenerator.getDefault())));
-            this.exposure = new ExposedService(kubelet);
-            this.http = opened(forwarder("HTTP", "--http-port", config.ports().http(), HTTP));
-            this.grpc = opened(forwarder("gRPC", "--grpc-port", config.ports().grpc(), GRPC));
+            this.exposedService = new ExposedService(kubelet);
+            this.http = register(forwarder("HTTP", "--http-port", config.ports().http(), HTTP));
+            this.grpc = register(forwarder("gRPC", "--grpc-port", config.ports().grpc(), GRPC));
         } catch (Exception e) {
-            closeAll(open);
+            closeAll(closeables);
             throw e;
         }
     }
 
-    private <T extends AutoCloseable> T opened(T part) {
-        open.push(part);
+    private <T extends AutoCloseable> T register(T part) {
+        closeables.push(part);
         return part;
     }
 
-    private Forwarder forwarder(String what, String option, int port, int servicePort) {
+    private Forwarder forwarder(String purpose, String option, int port, int servicePort) {
         try {
-            return Forwarder.start(port, () -> exposure.targets(servicePort));
+            return Forwarder.start(port, () -> exposedService.targets(servicePort));
         } catch (IOException e) {
-            throw busy(what + " requests", port, option, e);
+            throw bindFailure(purpose + " requests", port, option, e);
         }
     }
 
-    private static LocalException busy(String what, int port, String option, IOException cause) {
+    private static LocalException bindFailure(String purpose, int port, String option, IOException cause) {
         if (!(cause instanceof BindException)) {
             return new LocalException(
-                    "cannot listen on port " + port + " (" + what + "): " + cause.getMessage(), cause);
+                    "cannot listen on port " + port + " (" + purpose + "): " + cause.getMessage(), cause);
         }
         return new LocalException(
-                "port " + port + " on localhost (for " + what
+                "port " + port + " on localhost (for " + purpose
                         + ") is already in use. Stop the program that uses it, or choose another port with "
                         + option + " PORT (0 selects a free port).",
                 cause);
@@ -123,9 +123,9 @@ public final class LocalCluster implements AutoCloseable {
         }
         ControlPlane started;
         try {
-            started = ControlPlane.start(config.folder(), apiPort, kubelet.podLogs(), clock);
+            started = ControlPlane.start(config.stateDirectory(), apiPort, kubelet.podLogs(), clock);
         } catch (BindException e) {
-            throw busy("the Kubernetes API", apiPort, "--api-port", e);
+            throw bindFailure("the Kubernetes API", apiPort, "--api-port", e);
         }
         api = started;
         apiPort = started.server().port();
@@ -183,7 +183,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns the path of the kubeconfig file. */
     public Path kubeconfig() {
-        return config.folder().resolve("kubeconfig");
+        return config.stateDirectory().resolve("kubeconfig");
     }
 
     /** Returns the localhost port that forwards to the HTTP port of the exposed Service. */
@@ -212,7 +212,7 @@ public final class LocalCluster implements AutoCloseable {
     /** Forwards the localhost HTTP and gRPC ports to the ready pods of this Service. */
     public void expose(String namespace, String service) {
         ObjectNode found = resources().get(BuiltInKinds.SERVICE, namespace, service);
-        exposure.expose(found);
+        exposedService.expose(found);
     }
 
     /** Returns the pods that have a running process. */
@@ -229,35 +229,35 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns the loopback address of a running pod. */
     public String podIp(String name) {
-        return required(name).address();
+        return requirePod(name).address();
     }
 
     /** Kills a pod's process with SIGKILL, as the OOM killer would. The kubelet restarts it. */
     public void kill9(String name) {
-        required(name).process().toHandle().destroyForcibly();
+        requirePod(name).process().toHandle().destroyForcibly();
     }
 
     /**
      * Simulates a power failure of the pod's machine. The process is killed and is not restarted until {@link
-     * #switchOn}. Its volumes are kept.
+     * #powerOn}. Its volumes are kept.
      */
-    public void switchOff(String name) {
-        kubelet.switchOff(required(name));
+    public void powerOff(String name) {
+        kubelet.powerOff(requirePod(name));
     }
 
     /** Ends a simulated power failure. The pod restarts with its existing volumes. */
-    public void switchOn(String name) {
-        kubelet.switchOn("default", name);
+    public void powerOn(String name) {
+        kubelet.powerOn("default", name);
     }
 
     /** Suspends a pod's process with SIGSTOP. */
     public void pause(String name) {
-        kubelet.pause(required(name));
+        kubelet.pause(requirePod(name));
     }
 
     /** Resumes a suspended process with SIGCONT. */
     public void resume(String name) {
-        kubelet.resume(required(name));
+        kubelet.resume(requirePod(name));
     }
 
     /**
@@ -268,10 +268,10 @@ public final class LocalCluster implements AutoCloseable {
      * @throws IllegalStateException if fault injection is disabled, or the pod does not apply the faults in time
      */
     public void injectFaults(String name, Map<String, String> faults) {
-        kubelet.faults().inject(required(name), faults);
+        kubelet.faults().inject(requirePod(name), faults);
     }
 
-    private RunningPod required(String name) {
+    private RunningPod requirePod(String name) {
         return pod(name)
                 .orElseThrow(() ->
                         new LocalException("pod \"" + name + "\" is not running in namespace default; running pods: "
@@ -293,7 +293,7 @@ public final class LocalCluster implements AutoCloseable {
         } finally {
             ControlPlane running = api;
             api = null;
-            closeAll(open);
+            closeAll(closeables);
             if (running != null) {
                 running.close();
             }

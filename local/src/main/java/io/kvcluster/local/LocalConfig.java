@@ -8,23 +8,23 @@ import java.util.List;
 /**
  * Configuration of a local cluster.
  *
- * @param folder state directory, created if missing
+ * @param stateDirectory state directory, created if missing
  * @param ports localhost ports; 0 selects a free port
  * @param zones zone names; each zone gets one Kubernetes node
  * @param java the {@code java} executable that runs pods
  * @param images the Java program to run for each container image
  * @param shutdownGrace time that pods have to exit when the cluster is closed
- * @param experiments enables {@link LocalCluster#injectFaults}; never use it with data that you need
+ * @param faultInjection enables {@link LocalCluster#injectFaults}; never use it with data that you need
  */
 public record LocalConfig(
-        Path folder,
+        Path stateDirectory,
         Ports ports,
         List<String> zones,
         Path java,
         List<ImageCommand> images,
-        OperatorProcess operator,
+        OperatorLauncher operator,
         Duration shutdownGrace,
-        boolean experiments) {
+        boolean faultInjection) {
     /** Loopback ports of the API server and of the exposed Service. */
     public record Ports(int api, int http, int grpc) {
         public static final Ports FREE = new Ports(0, 0, 0);
@@ -48,7 +48,7 @@ public record LocalConfig(
     public static final Duration DEFAULT_GRACE = Duration.ofSeconds(15);
 
     public LocalConfig {
-        folder = folder.toAbsolutePath().normalize();
+        stateDirectory = stateDirectory.toAbsolutePath().normalize();
         zones = List.copyOf(zones);
         images = List.copyOf(images);
         if (zones.isEmpty()) {
@@ -57,7 +57,7 @@ public record LocalConfig(
     }
 
     /** Returns the default configuration, which runs pods with the current JVM's {@code java} executable. */
-    public static LocalConfig of(Path folder, Ports ports, List<ImageCommand> images, OperatorProcess operator) {
+    public static LocalConfig of(Path folder, Ports ports, List<ImageCommand> images, OperatorLauncher operator) {
         return new LocalConfig(
                 folder,
                 ports,
@@ -70,7 +70,7 @@ public record LocalConfig(
     }
 
     /** Returns a copy with fault injection enabled. */
-    public LocalConfig forExperiments() {
-        return new LocalConfig(folder, ports, zones, java, images, operator, shutdownGrace, true);
+    public LocalConfig withFaultInjection() {
+        return new LocalConfig(stateDirectory, ports, zones, java, images, operator, shutdownGrace, true);
     }
 }

@@ -21,14 +21,15 @@ public final class OperatorStart {
     private static final String MAIN = "io.kvcluster.operator.OperatorMain";
     private static final String CLUSTER = """
             {"apiVersion": "kvcluster.io/v1beta1", "kind": "KvCluster", "metadata": {"name": "rehearsal"}, "spec": {}}""";
-    private static final long LOOK_MILLIS = 100;
-    private static final long PATIENCE_MILLIS = 120_000;
+    private static final long POLL_INTERVAL_MILLIS = 100;
+    private static final long TIMEOUT_MILLIS = 120_000;
 
     private OperatorStart() {}
 
     /** Takes two arguments: the operator's class path and the cache file to create. Exits with code 1 on failure. */
     public static void main(String[] arguments) {
-        boolean made = StartCache.make(Path.of(arguments[1]), (java, folder) -> rehearse(arguments[0], java, folder));
+        boolean made =
+                AotCache.create(Path.of(arguments[1]), (java, folder) -> runTraining(arguments[0], java, folder));
         System.exit(made ? 0 : 1);
     }
 
@@ -42,15 +43,15 @@ public final class OperatorStart {
     public static List<String> ofCheckout(Path root) {
         BuiltProgram built = BuiltProgram.of(root, "operator");
         String classPath = built.classPath();
-        Optional<String> flag = built.startFlag(() -> {}, (java, folder) -> rehearse(classPath, java, folder));
+        Optional<String> flag = built.aotCacheFlag(() -> {}, (java, folder) -> runTraining(classPath, java, folder));
         return Stream.concat(flag.stream(), Stream.of("-cp", classPath, MAIN)).toList();
     }
 
-    private static boolean rehearse(String classPath, List<String> java, Path folder) throws Exception {
-        Path output = folder.resolve(StartCache.OUTPUT);
+    private static boolean runTraining(String classPath, List<String> java, Path folder) throws Exception {
+        Path output = folder.resolve(AotCache.OUTPUT);
         // No images are configured, so pods are created but stay Pending.
         LocalConfig config =
-                LocalConfig.of(folder.resolve("cluster"), LocalConfig.Ports.FREE, List.of(), OperatorProcess.NONE);
+                LocalConfig.of(folder.resolve("cluster"), LocalConfig.Ports.FREE, List.of(), OperatorLauncher.NONE);
         try (LocalCluster cluster = LocalCluster.start(config)) {
             ResourceKind kind = cluster.resources()
                     .catalog()
@@ -63,9 +64,9 @@ public final class OperatorStart {
                             Json.parseYamlDocuments(CLUSTER).getFirst(),
                             new WriteOptions(false, "rehearsal", false, WriteOptions.UnknownFields.STRICT));
             Process operator = start(classPath, java, cluster.kubeconfig(), output);
-            boolean works = makesPods(cluster, operator);
+            boolean works = awaitPods(cluster, operator);
             operator.toHandle().destroy(); // Graceful shutdown: the JVM writes the cache on exit.
-            boolean ended = operator.waitFor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            boolean ended = operator.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             operator.destroyForcibly();
             return works && ended;
         }
@@ -92,10 +93,10 @@ public final class OperatorStart {
         return program.start();
     }
 
-    private static boolean makesPods(LocalCluster cluster, Process operator) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+    private static boolean awaitPods(LocalCluster cluster, Process operator) throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
         while (cluster.resources().list(BuiltInKinds.POD, "default").isEmpty()) {
-            if (System.nanoTime() - end > 0 || operator.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (System.nanoTime() - end > 0 || operator.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
                 return false;
             }
         }

@@ -16,7 +16,7 @@ public final class StorageNodes {
 
     private static final String PREFIX = "kvcluster/storage-node";
     private static final String MAIN = "io.kvcluster.node.NodeMain";
-    private static final String REHEARSAL = "io.kvcluster.node.training.TrainingRun";
+    private static final String TRAINING_MAIN = "io.kvcluster.node.training.TrainingRun";
     /** Same JVM flags as the image. The image's entry point script explains them. */
     static final List<String> FLAGS = List.of(
             "-XX:+UseCompactObjectHeaders",
@@ -50,16 +50,16 @@ public final class StorageNodes {
     public static ImageCommand ofCheckout(Path root, Consumer<String> progress) {
         BuiltProgram built = BuiltProgram.of(root, "storage-node");
         ImageCommand program = of(built.classPath());
-        return built.startFlag(
+        return built.aotCacheFlag(
                         () -> progress.accept(
                                 "Creating the AOT cache for faster node startup (once per build, about 30 s) ..."),
-                        (java, folder) -> rehearse(program, java, folder))
-                .map(program::with)
+                        (java, folder) -> runTraining(program, java, folder))
+                .map(program::withJavaFlag)
                 .orElse(program);
     }
 
     /** Runs the training run: one node in its own process, as in production, with two peer nodes and clients. */
-    private static boolean rehearse(ImageCommand program, List<String> java, Path folder)
+    private static boolean runTraining(ImageCommand program, List<String> java, Path folder)
             throws IOException, InterruptedException {
         // Use random addresses, because other nodes or another build may be running on this machine.
         ThreadLocalRandom random = ThreadLocalRandom.current();
@@ -67,14 +67,14 @@ public final class StorageNodes {
         List<String> command = new ArrayList<>(List.of(java.getFirst(), "-Xmx256m", "-XX:+UseSerialGC"));
         command.add("-XX:TieredStopAtLevel=1"); // The driver process is short-lived.
         command.addAll(program.javaFlags());
-        command.addAll(List.of("-cp", program.classPath(), REHEARSAL, folder.toString(), addresses));
+        command.addAll(List.of("-cp", program.classPath(), TRAINING_MAIN, folder.toString(), addresses));
         command.addAll(java);
         command.addAll(program.javaFlags());
         command.addAll(List.of("-cp", program.classPath(), MAIN));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(StartCache.OUTPUT).toFile())
+                .redirectOutput(folder.resolve(AotCache.OUTPUT).toFile())
                 .start();
-        return StartCache.succeeds(process);
+        return AotCache.awaitSuccess(process);
     }
 }

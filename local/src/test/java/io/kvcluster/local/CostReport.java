@@ -60,15 +60,15 @@ final class CostReport {
                 Locale.ROOT,
                 "| %d | %.0f ms (%.2f%%) | %.1f ms | %.1f | %.1f | %.1f | %.1f | %.0f | %.2f ms | %d MiB |",
                 sample.clusters(),
-                sample.cpuMillisInAMinute(),
-                sample.cpuMillisInAMinute() / 600,
-                sample.cpuMillisInAMinute() / sample.clusters(),
-                sample.callsInAMinute(),
-                sample.inAMinute(sample.requests().get("read")),
-                sample.inAMinute(sample.requests().get("watch")),
-                sample.inAMinute(sample.requests().get("write")),
-                sample.inAMinute(sample.passes()),
-                sample.passMillis(),
+                sample.cpuMillisPerMinute(),
+                sample.cpuMillisPerMinute() / 600,
+                sample.cpuMillisPerMinute() / sample.clusters(),
+                sample.requestsPerMinute(),
+                sample.perMinute(sample.requests().get("read")),
+                sample.perMinute(sample.requests().get("watch")),
+                sample.perMinute(sample.requests().get("write")),
+                sample.perMinute(sample.reconciliations()),
+                sample.meanReconcileMillis(),
                 sample.residentBytes() >> 20);
     }
 
@@ -89,12 +89,12 @@ final class CostReport {
         chart.getStyler().setYAxisGroupPosition(1, Styler.YAxisPosition.Right);
         chart.getStyler().setYAxisMin(0, 0.0).setYAxisMin(1, 0.0);
         double[] clusters = samples.stream().mapToDouble(Sample::clusters).toArray();
-        line(chart, "CPU", clusters, samples.stream().mapToDouble(Sample::cpuMillisInAMinute), 0, new Color(0x2ca02c));
+        line(chart, "CPU", clusters, samples.stream().mapToDouble(Sample::cpuMillisPerMinute), 0, new Color(0x2ca02c));
         line(
                 chart,
                 "API requests",
                 clusters,
-                samples.stream().mapToDouble(Sample::callsInAMinute),
+                samples.stream().mapToDouble(Sample::requestsPerMinute),
                 1,
                 new Color(0x1f77b4));
         VectorGraphicsEncoder.saveVectorGraphic(chart, file.toString(), VectorGraphicsFormat.SVG);

@@ -7,8 +7,8 @@ import io.kvcluster.kubeapi.TestApi;
 import io.kvcluster.kubeapi.builtin.BuiltInKinds;
 import io.kvcluster.kubeapi.error.ApiError;
 import io.kvcluster.kubeapi.http.ApiServer;
-import io.kvcluster.kubeapi.http.Audit;
 import io.kvcluster.kubeapi.http.PodLogs;
+import io.kvcluster.kubeapi.http.RequestAuditor;
 import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.resource.Resources;
@@ -33,7 +33,7 @@ import java.util.random.RandomGenerator;
  */
 final class FakeFleet implements AutoCloseable {
     static final int PODS = 3;
-    private static final WriteOptions OPTIONS = WriteOptions.by("fleet");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("fleet");
 
     final FakeNodes nodes;
     private final Map<String, AtomicLong> requests = new ConcurrentHashMap<>();
@@ -61,7 +61,7 @@ final class FakeFleet implements AutoCloseable {
     }
 
     /** Another port for the same objects, so that the requests of one client can be told apart. */
-    ApiServer endpoint(int port, Audit audit) throws IOException {
+    ApiServer endpoint(int port, RequestAuditor audit) throws IOException {
         return ApiServer.start(resources, PodLogs.NONE, Clock.systemUTC(), port, audit);
     }
 

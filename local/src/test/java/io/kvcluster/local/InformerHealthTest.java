@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvcluster.kubeapi.TestApi;
 import io.kvcluster.kubeapi.http.ApiServer;
-import io.kvcluster.kubeapi.http.Audit;
+import io.kvcluster.kubeapi.http.RequestAuditor;
 import io.kvcluster.operator.Operator;
 import io.kvcluster.operator.OperatorConfig;
 import java.io.IOException;
@@ -34,7 +34,7 @@ class InformerHealthTest {
     @Test
     void anApiServerThatIsAwayMakesWhatIsShownStaleAndNeedsNoRestart() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 1);
-                ApiServer endpoint = fleet.endpoint(0, Audit.NONE);
+                ApiServer endpoint = fleet.endpoint(0, RequestAuditor.NONE);
                 KubernetesClient client = TestApi.client(endpoint.url());
                 Operator operator = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
             fleet.create(0, 1);
@@ -48,7 +48,7 @@ class InformerHealthTest {
             assertThat(body(operator, "/nodes")).contains("a watch on the API server is broken", "\"status\":\"UP\"");
             assertThat(code(operator, "/health/live")).isEqualTo(200);
 
-            try (ApiServer _ = fleet.endpoint(port, Audit.NONE)) {
+            try (ApiServer _ = fleet.endpoint(port, RequestAuditor.NONE)) {
                 await().until(() -> body(operator, "/nodes").contains("\"stale\":false"));
             }
         }
@@ -67,7 +67,7 @@ class InformerHealthTest {
                 deaf.accept().close(); // it asks, and gets no answer
                 deaf.close();
                 fleet.create(0, 1);
-                try (ApiServer _ = fleet.endpoint(port, Audit.NONE);
+                try (ApiServer _ = fleet.endpoint(port, RequestAuditor.NONE);
                         Operator _ = start.get(90, TimeUnit.SECONDS)) {
                     await().until(() -> fleet.inPhase("Ready") == 1);
                 }

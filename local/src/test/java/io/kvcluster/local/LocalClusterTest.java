@@ -92,7 +92,7 @@ class LocalClusterTest {
             tiny.awaitReady("t-0");
             String uid = Json.text(tiny.pod("t-0"), "metadata", "uid");
 
-            tiny.cluster.resources().delete(BuiltInKinds.POD, "default", "t-0", DeleteOptions.PLAIN);
+            tiny.cluster.resources().delete(BuiltInKinds.POD, "default", "t-0", DeleteOptions.DEFAULT);
             TinyCluster.await()
                     .until(() -> tiny.isReady("t-0")
                             && !Json.text(tiny.pod("t-0"), "metadata", "uid").equals(uid));
@@ -169,16 +169,16 @@ class LocalClusterTest {
         try (TinyCluster tiny = TinyCluster.start(folder)) {
             tiny.createSet("t", 1, "Parallel");
             tiny.awaitReady("t-0");
-            tiny.cluster.switchOff("t-0");
+            tiny.cluster.powerOff("t-0");
             TinyCluster.await().until(() -> waitsFor(tiny, "t-0").equals("MachineOff") && !tiny.isReady("t-0"));
 
-            tiny.cluster.resources().delete(BuiltInKinds.POD, "default", "t-0", DeleteOptions.PLAIN);
+            tiny.cluster.resources().delete(BuiltInKinds.POD, "default", "t-0", DeleteOptions.DEFAULT);
             TinyCluster.await()
                     .during(Duration.ofSeconds(1))
                     .until(() -> tiny.cluster.pods().isEmpty()
                             && tiny.pod("t-0").path("metadata").has("deletionTimestamp"));
 
-            tiny.cluster.switchOn("t-0");
+            tiny.cluster.powerOn("t-0");
             TinyCluster.await().until(() -> tiny.cluster.pod("t-0").isPresent() && tiny.isReady("t-0"));
             assertThat(tiny.ask("t-0", "/starts")).as("on the same disk").isEqualTo("xx");
         }
@@ -203,8 +203,8 @@ class LocalClusterTest {
                     "name");
             tiny.cluster
                     .resources()
-                    .delete(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, "default", claim, DeleteOptions.PLAIN);
-            tiny.cluster.resources().delete(BuiltInKinds.POD, "default", "t-0", DeleteOptions.PLAIN);
+                    .delete(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, "default", claim, DeleteOptions.DEFAULT);
+            tiny.cluster.resources().delete(BuiltInKinds.POD, "default", "t-0", DeleteOptions.DEFAULT);
             TinyCluster.await()
                     .ignoreExceptions()
                     .until(() -> tiny.isReady("t-0")
@@ -243,7 +243,7 @@ class LocalClusterTest {
             tiny.awaitReady("t-1");
             assertThat(tiny.ask("t-1", "/starts")).isEqualTo("xx");
 
-            tiny.cluster.resources().delete(BuiltInKinds.STATEFUL_SET, "default", "t", DeleteOptions.PLAIN);
+            tiny.cluster.resources().delete(BuiltInKinds.STATEFUL_SET, "default", "t", DeleteOptions.DEFAULT);
             TinyCluster.await()
                     .until(() -> tiny.cluster
                             .resources()
@@ -284,13 +284,13 @@ class LocalClusterTest {
     void aBusyPortIsNamedWithTheWayOut() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             LocalConfig config = LocalConfig.of(
-                    folder, new LocalConfig.Ports(0, taken.getLocalPort(), 0), List.of(), OperatorProcess.NONE);
+                    folder, new LocalConfig.Ports(0, taken.getLocalPort(), 0), List.of(), OperatorLauncher.NONE);
             assertThatThrownBy(() -> LocalCluster.start(config))
                     .isInstanceOf(LocalException.class)
                     .hasMessageContaining("port " + taken.getLocalPort() + " on localhost")
                     .hasMessageContaining("--http-port PORT");
         }
-        LocalCluster.start(LocalConfig.of(folder, LocalConfig.Ports.FREE, List.of(), OperatorProcess.NONE))
+        LocalCluster.start(LocalConfig.of(folder, LocalConfig.Ports.FREE, List.of(), OperatorLauncher.NONE))
                 .close();
     }
 

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * <p>Arguments: plot path without extension, measured seconds per cluster count, warm-up seconds, cluster counts.
  */
 final class OperatorCost {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final Duration CALM = Duration.ofSeconds(5);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
 
     private final FakeFleet fleet;
     private final Process operator;
@@ -38,19 +38,19 @@ final class OperatorCost {
             double seconds,
             double cpuMillis,
             Map<String, Long> requests,
-            double passes,
-            double passMillis,
+            double reconciliations,
+            double meanReconcileMillis,
             long residentBytes) {
-        double inAMinute(double figure) {
+        double perMinute(double figure) {
             return figure * 60 / seconds;
         }
 
-        double cpuMillisInAMinute() {
-            return inAMinute(cpuMillis);
+        double cpuMillisPerMinute() {
+            return perMinute(cpuMillis);
         }
 
-        double callsInAMinute() {
-            return inAMinute(
+        double requestsPerMinute() {
+            return perMinute(
                     requests.values().stream().mapToLong(Long::longValue).sum());
         }
     }
@@ -121,9 +121,9 @@ final class OperatorCost {
         for (int count : counts) {
             long begun = System.nanoTime();
             fleet.create(there, count);
-            until(() -> fleet.inPhase("Ready") == count, count + " clusters are ready");
-            System.out.printf(Locale.ROOT, "%d clusters are ready after %.1f s%n", count, since(begun));
-            calm();
+            await(() -> fleet.inPhase("Ready") == count, count + " clusters are ready");
+            System.out.printf(Locale.ROOT, "%d clusters are ready after %.1f s%n", count, secondsSince(begun));
+            awaitNoWrites();
             if (there == 0) {
                 Thread.sleep(Duration.ofSeconds(warmUp));
             }
@@ -139,11 +139,11 @@ final class OperatorCost {
     }
 
     /** Waits until the API server receives no more writes. */
-    private void calm() throws InterruptedException {
+    private void awaitNoWrites() throws InterruptedException {
         long before;
         do {
             before = fleet.writes();
-            Thread.sleep(CALM);
+            Thread.sleep(QUIET_PERIOD);
         } while (fleet.writes() != before);
     }
 
@@ -155,7 +155,7 @@ final class OperatorCost {
         long begun = System.nanoTime();
         Thread.sleep(Duration.ofSeconds(seconds));
         long used = cpuMillis() - cpu;
-        double took = since(begun);
+        double took = secondsSince(begun);
         Map<String, Long> requests = fleet.requests();
         requests.replaceAll((what, count) -> count - before.getOrDefault(what, 0L));
         double done = metric("kvcluster_operator_reconcile_duration_seconds_count") - passes;
@@ -185,10 +185,10 @@ final class OperatorCost {
                 .sum();
     }
 
-    private void until(BooleanSupplier holds, String what) throws InterruptedException {
+    private void await(BooleanSupplier holds, String what) throws InterruptedException {
         long begun = System.nanoTime();
         while (!holds.getAsBoolean()) {
-            if (!operator.isAlive() || since(begun) > PATIENCE.toSeconds()) {
+            if (!operator.isAlive() || secondsSince(begun) > READY_TIMEOUT.toSeconds()) {
                 throw new IllegalStateException("stopped waiting until " + what
                         + (operator.isAlive() ? "" : ": the operator exited with code " + operator.exitValue()));
             }
@@ -196,7 +196,7 @@ final class OperatorCost {
         }
     }
 
-    private static double since(long nanos) {
+    private static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
     }
 

@@ -65,7 +65,7 @@ class SpecTableTest {
         Resources resources = api.resources();
         resources
                 .find(kind, "default", row.name())
-                .ifPresent(old -> resources.delete(kind, "default", row.name(), DeleteOptions.PLAIN));
+                .ifPresent(old -> resources.delete(kind, "default", row.name(), DeleteOptions.DEFAULT));
         Optional<ApiError> refusal = Optional.empty();
         try {
             if (row.before() == null) {

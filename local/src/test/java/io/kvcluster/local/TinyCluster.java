@@ -20,7 +20,7 @@ import org.awaitility.core.ConditionFactory;
 
 /** A local cluster whose pods run {@link TinyPod}, with helpers for tests. */
 final class TinyCluster implements AutoCloseable {
-    static final WriteOptions AS_TEST = WriteOptions.by("test");
+    static final WriteOptions AS_TEST = WriteOptions.forManager("test");
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -38,7 +38,7 @@ final class TinyCluster implements AutoCloseable {
                 TinyPod.class.getName(),
                 Map.of());
         return new TinyCluster(LocalCluster.start(
-                LocalConfig.of(folder, LocalConfig.Ports.FREE, List.of(tiny), OperatorProcess.NONE)));
+                LocalConfig.of(folder, LocalConfig.Ports.FREE, List.of(tiny), OperatorLauncher.NONE)));
     }
 
     static ConditionFactory await() {

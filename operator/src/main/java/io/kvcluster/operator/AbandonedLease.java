@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AbandonedLease {
     private static final Logger LOG = LoggerFactory.getLogger(AbandonedLease.class);
-    private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
+    private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
     private final KubernetesClient client;
     private final StoredLease stored;
@@ -29,21 +29,22 @@ final class AbandonedLease {
     }
 
     /** Called periodically on standby replicas. After an API error or a conflict, the next call retries. */
-    void freeIfSo() {
+    void releaseIfAbandoned() {
         try {
             stored.held()
                     .map(LeaseSpec::getHolderIdentity)
-                    .filter(holder -> runs(self) && !runs(holder) && stored.free(holder))
+                    .filter(holder -> isRunning(self) && !isRunning(holder) && stored.release(holder))
                     .ifPresent(holder -> LOG.info("event=lease-freed holder={} reason=\"its pod is gone\"", holder));
         } catch (KubernetesClientException e) {
             LOG.debug("event=lease-not-looked-at why=\"{}\"", e.getMessage());
         }
     }
 
-    private boolean runs(String name) {
+    private boolean isRunning(String name) {
         Pod pod = client.pods().inNamespace(stored.namespace()).withName(name).get();
         return pod != null
                 && (pod.getStatus() == null
-                        || !ENDED.contains(String.valueOf(pod.getStatus().getPhase())));
+                        || !TERMINAL_PHASES.contains(
+                                String.valueOf(pod.getStatus().getPhase())));
     }
 }

@@ -30,21 +30,21 @@ final class HeldLease implements BooleanSupplier {
     @Override
     public boolean getAsBoolean() {
         return stored.held()
-                        .filter(spec -> self.equals(spec.getHolderIdentity()) && isInTime(spec, clock))
+                        .filter(spec -> self.equals(spec.getHolderIdentity()) && isUnexpired(spec, clock))
                         .isPresent()
-                && shared.filter(SharedLease::isHeldByARival).isEmpty();
+                && shared.filter(SharedLease::isHeldByOverlappingOperator).isEmpty();
     }
 
     /** Releases the lease on shutdown. If that fails, {@link AbandonedLease} releases it on another replica. */
-    void giveBack() {
+    void release() {
         try {
-            stored.free(self);
+            stored.release(self);
         } catch (KubernetesClientException e) {
             LOG.info("event=lease-not-given-back why=\"{}\"", e.getMessage());
         }
     }
 
-    static boolean isInTime(LeaseSpec spec, InstantSource clock) {
+    static boolean isUnexpired(LeaseSpec spec, InstantSource clock) {
         return spec.getRenewTime() != null
                 && spec.getLeaseDurationSeconds() != null
                 && spec.getRenewTime()

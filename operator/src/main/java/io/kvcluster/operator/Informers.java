@@ -22,12 +22,12 @@ final class Informers {
      * Returns false if an informer has stopped permanently, which requires a restart. Broken watches reconnect
      * automatically.
      */
-    boolean run() {
+    boolean areRunning() {
         return all().allMatch(InformerHealthIndicator::isRunning);
     }
 
     /** Returns whether all informers of the namespace have synced and are watching. */
-    boolean watch(String namespace) {
+    boolean areWatching(String namespace) {
         return of(namespace).allMatch(informer -> informer.hasSynced() && informer.isWatching());
     }
 
@@ -35,7 +35,7 @@ final class Informers {
      * Returns whether all informers of the namespace have synced. Until then, an object missing from a cache may still
      * exist.
      */
-    boolean know(String namespace) {
+    boolean haveSynced(String namespace) {
         return of(namespace).allMatch(InformerHealthIndicator::hasSynced);
     }
 

@@ -23,7 +23,7 @@ final class Leadership {
     }
 
     /** Returns the pod that holds the lease, or empty if it is unknown or is this pod. */
-    Optional<String> other() {
+    Optional<String> otherLeader() {
         return leading || leader.isEmpty() ? Optional.empty() : Optional.of(leader);
     }
 

@@ -11,11 +11,11 @@ import io.kvcluster.operator.cluster.OperatorMetrics;
 import io.kvcluster.operator.console.ClusterViews;
 import io.kvcluster.operator.console.Console;
 import io.kvcluster.operator.console.OperatorRole;
-import io.kvcluster.operator.definition.Definition;
+import io.kvcluster.operator.definition.CrdManager;
 import io.kvcluster.operator.nodeadmin.GrpcNodeAdmin;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
-import io.kvcluster.operator.observation.LastPasses;
-import io.kvcluster.operator.observation.LiveSite;
+import io.kvcluster.operator.observation.ApiServerLookup;
+import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.resources.PodSettings;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -31,11 +31,11 @@ import java.util.function.BooleanSupplier;
 
 /** Creates, wires and owns all components of the operator. */
 public final class Operator implements AutoCloseable {
-    private static final Duration LEASE = Duration.ofSeconds(15);
+    private static final Duration LEASE_DURATION = Duration.ofSeconds(15);
     private static final Duration RENEW_DEADLINE = Duration.ofSeconds(10);
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(2);
     /** Maximum wait for cache sync at startup. A slower cache delays only its own namespace. */
-    private static final Duration CACHES_FILLED = Duration.ofSeconds(20);
+    private static final Duration CACHE_SYNC_TIMEOUT = Duration.ofSeconds(20);
 
     private final io.javaoperatorsdk.operator.Operator framework;
     private final NodeAdmin nodes;
@@ -70,31 +70,31 @@ public final class Operator implements AutoCloseable {
         PrometheusRegistry registry = new PrometheusRegistry();
         JvmMetrics.builder().register(registry);
         NodeAdmin nodes = new GrpcNodeAdmin(clock);
-        LastPasses lastPasses = new LastPasses();
+        LatestReconciliations lastPasses = new LatestReconciliations();
         Leadership leadership = new Leadership(config.leaderElection().isEmpty());
-        Optional<OperatorConfig.Lease> lease = config.leaderElection().map(OperatorConfig.Lease::named);
+        Optional<OperatorConfig.Lease> lease = config.leaderElection().map(OperatorConfig.Lease::withIdentity);
         var framework =
                 new io.javaoperatorsdk.operator.Operator(overrider -> configure(overrider, lease, client, leadership));
         Optional<HeldLease> held = lease.map(asked -> new HeldLease(
                 new StoredLease(client, asked), shared(config, asked, client, clock), asked.identity(), clock));
         BooleanSupplier leads = held.<BooleanSupplier>map(asked -> asked).orElse(() -> true);
         Informers informers = new Informers(framework);
-        Definition definition = new Definition(client, clock);
+        CrdManager definition = new CrdManager(client, clock);
         framework.register(
                 new ClusterReconciler(
                         client,
                         definition,
                         nodes,
-                        new LiveSite(client, config.namespaces().isEmpty(), clock),
+                        new ApiServerLookup(client, config.namespaces().isEmpty(), clock),
                         PodSettings.of(config.nodeImage())
                                 .withPullSecrets(config.pullSecrets())
-                                .installed(config.nodeImagePullPolicy(), config.operatorNamespace()),
+                                .withInstallation(config.nodeImagePullPolicy(), config.operatorNamespace()),
                         config.privilegedPods(),
                         lastPasses,
                         new OperatorMetrics(registry),
                         clock,
                         leads,
-                        informers::know),
+                        informers::haveSynced),
                 controller -> configure(controller, config));
         BooleanSupplier started = framework.getRuntimeInfo()::isStarted;
         ScheduledExecutorService standby = standby(lease, client, leadership);
@@ -103,7 +103,7 @@ public final class Operator implements AutoCloseable {
             console = Console.start(
                     new Console.Access(
                             config.httpAddress(), config.httpPort(), config.console(), config.consoleAnywhere()),
-                    new Console.Probes(() -> !started.getAsBoolean() || informers.run(), started),
+                    new Console.Probes(() -> !started.getAsBoolean() || informers.areRunning(), started),
                     new ClusterViews(
                             lastPasses,
                             nodes::states,
@@ -120,8 +120,8 @@ public final class Operator implements AutoCloseable {
         }
         Operator operator = new Operator(framework, nodes, console, standby, leadership, held);
         try {
-            ApiServerAway.outlast(client);
-            definition.bring();
+            ApiServerAvailability.await(client);
+            definition.installOrUpgrade();
             framework.start();
             return operator;
         } catch (RuntimeException e) {
@@ -154,7 +154,7 @@ public final class Operator implements AutoCloseable {
         standby.shutdownNow();
         leadership.stop();
         framework.stop();
-        lease.ifPresent(HeldLease::giveBack);
+        lease.ifPresent(HeldLease::release);
         console.close();
         nodes.close();
     }
@@ -169,7 +169,7 @@ public final class Operator implements AutoCloseable {
             standby.scheduleWithFixedDelay(
                     () -> {
                         if (!leadership.isLeading()) {
-                            abandoned.freeIfSo();
+                            abandoned.releaseIfAbandoned();
                         }
                     },
                     RETRY_PERIOD.toMillis(),
@@ -181,9 +181,9 @@ public final class Operator implements AutoCloseable {
 
     private static OperatorRole role(boolean started, Informers informers, Leadership leadership) {
         if (!leadership.isLeading()) {
-            return new OperatorRole.Standby(leadership.other());
+            return new OperatorRole.Standby(leadership.otherLeader());
         }
-        return started ? new OperatorRole.Leading(informers::watch) : new OperatorRole.Starting();
+        return started ? new OperatorRole.Leading(informers::areWatching) : new OperatorRole.Starting();
     }
 
     private static void configure(
@@ -197,7 +197,7 @@ public final class Operator implements AutoCloseable {
                 .withUseSSAToPatchPrimaryResource(true)
                 // An inaccessible namespace must not block the other namespaces.
                 .withStopOnInformerErrorDuringStartup(false)
-                .withCacheSyncTimeout(CACHES_FILLED)
+                .withCacheSyncTimeout(CACHE_SYNC_TIMEOUT)
                 .withReconciliationTerminationTimeout(Duration.ofSeconds(10));
         lease.ifPresent(asked -> overrider.withLeaderElectionConfiguration(election(asked, leadership)));
     }
@@ -220,7 +220,7 @@ public final class Operator implements AutoCloseable {
         return new LeaderElectionConfiguration(
                 lease.name(),
                 Optional.of(lease.namespace()).filter(name -> !name.isEmpty()).orElse(null),
-                LEASE,
+                LEASE_DURATION,
                 RENEW_DEADLINE,
                 RETRY_PERIOD,
                 lease.identity(),

@@ -47,7 +47,7 @@ public record OperatorConfig(
      */
     public record Lease(String name, String namespace, String identity) {
         /** Returns this lease, with a random identity if none is set. */
-        Lease named() {
+        Lease withIdentity() {
             return identity.isEmpty()
                     ? new Lease(name, namespace, UUID.randomUUID().toString())
                     : this;

@@ -46,7 +46,7 @@ public final class OperatorMain {
             try {
                 return Operator.start(config, new KubernetesClientBuilder().build());
             } catch (RuntimeException e) {
-                if (!ApiServerAway.isReason(e)) {
+                if (!ApiServerAvailability.isTransientFailure(e)) {
                     throw e;
                 }
                 log.warn(

@@ -38,15 +38,15 @@ final class SharedLease {
         this.clock = clock;
     }
 
-    boolean isHeldByARival() {
+    boolean isHeldByOverlappingOperator() {
         return stored.held()
-                .filter(lease -> HeldLease.isInTime(lease, clock))
+                .filter(lease -> HeldLease.isUnexpired(lease, clock))
                 .map(LeaseSpec::getHolderIdentity)
-                .filter(this::watchesTheSame)
+                .filter(this::watchesSameNamespaces)
                 .isPresent();
     }
 
-    private boolean watchesTheSame(String holder) {
+    private boolean watchesSameNamespaces(String holder) {
         Pod pod = client.pods().inNamespace(stored.namespace()).withName(holder).get();
         if (pod == null) {
             return false;

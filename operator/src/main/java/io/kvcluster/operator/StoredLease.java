@@ -31,7 +31,7 @@ final class StoredLease {
      *
      * @return false if {@code holder} does not hold the lease
      */
-    boolean free(String holder) {
+    boolean release(String holder) {
         Optional<Lease> now = read().filter(lease ->
                 lease.getSpec() != null && holder.equals(lease.getSpec().getHolderIdentity()));
         now.ifPresent(lease -> {

@@ -48,7 +48,7 @@ class SharedLeaseTest {
                         .build())
                 .createOr(io.fabric8.kubernetes.client.dsl.NonDeletingOperation::update);
         StoredLease stored = new StoredLease(client, new OperatorConfig.Lease(SharedLease.NAME, "sys", "me"));
-        return new SharedLease(client, stored, Set.of("a", "b"), () -> NOW).isHeldByARival();
+        return new SharedLease(client, stored, Set.of("a", "b"), () -> NOW).isHeldByOverlappingOperator();
     }
 
     @Test
@@ -64,7 +64,7 @@ class SharedLeaseTest {
     @Test
     void nobodyIsNoRival() {
         StoredLease stored = new StoredLease(client, new OperatorConfig.Lease(SharedLease.NAME, "sys", "me"));
-        assertThat(new SharedLease(client, stored, Set.of("a"), () -> NOW).isHeldByARival())
+        assertThat(new SharedLease(client, stored, Set.of("a"), () -> NOW).isHeldByOverlappingOperator())
                 .isFalse();
     }
 }

@@ -9,79 +9,79 @@ import org.jspecify.annotations.Nullable;
  * state, so a partitioned replica does not disrupt the group when it returns.
  */
 final class Candidate implements Role {
-    private final Group group;
+    private final RaftState state;
     /** True during the pre-vote, false during the real election. */
-    private final boolean asks;
+    private final boolean preVote;
     /** The disk write that persists this replica's vote for itself. */
     private final long ownVote;
 
-    private int patience;
+    private int electionTimeout;
     private final Map<String, Evidence> votes = new HashMap<>();
-    private int waited;
+    private int elapsedTicks;
 
-    private Candidate(Group group, boolean asks) {
-        this.group = group;
-        this.asks = asks;
-        this.ownVote = group.latestWrite();
-        this.patience = Follower.patience(group);
+    private Candidate(RaftState state, boolean preVote) {
+        this.state = state;
+        this.preVote = preVote;
+        this.ownVote = state.latestWrite();
+        this.electionTimeout = Follower.randomizedElectionTimeout(state);
     }
 
-    static Role asks(Group group) {
-        Candidate candidate = new Candidate(group, true);
-        candidate.askAll(new Message.PreVote(group.term().next(), group.log.last()));
+    static Role startPreVote(RaftState state) {
+        Candidate candidate = new Candidate(state, true);
+        candidate.broadcast(new Message.PreVote(state.term().next(), state.log.last()));
         return candidate.countOwnVote();
     }
 
-    static Role stands(Group group) {
-        group.enter(group.term().next());
-        group.voteFor(group.self);
-        Candidate candidate = new Candidate(group, false);
-        candidate.askAll(new Message.Vote(group.term(), group.log.last()));
+    static Role startElection(RaftState state) {
+        state.enterTerm(state.term().next());
+        state.voteFor(state.self);
+        Candidate candidate = new Candidate(state, false);
+        candidate.broadcast(new Message.Vote(state.term(), state.log.last()));
         return candidate;
     }
 
-    private void askAll(Message question) {
-        for (String voter : group.members.voters()) {
-            if (!voter.equals(group.self)) {
-                if (asks) {
-                    group.send(voter, question);
+    private void broadcast(Message request) {
+        for (String voter : state.members.voters()) {
+            if (!voter.equals(state.self)) {
+                if (preVote) {
+                    state.send(voter, request);
                 } else {
-                    group.sendWhenStateIsDurable(voter, question);
+                    state.sendWhenStateIsDurable(voter, request);
                 }
             }
         }
     }
 
     private Role countOwnVote() {
-        return counted(group.self, group.isLossAccepted() ? Evidence.LOSS_ACCEPTED : Evidence.COMPLETE);
+        return countVote(state.self, state.isLossAccepted() ? Evidence.LOSS_ACCEPTED : Evidence.COMPLETE);
     }
 
-    private Role counted(String voter, Evidence evidence) {
+    private Role countVote(String voter, Evidence evidence) {
         votes.put(
                 voter,
-                group.keeps(Rule.VOTES_OF_REPLICAS_THAT_LOST_RECORDS_PROVE_NOTHING) ? evidence : Evidence.COMPLETE);
-        if (!group.elects(votes)) {
+                state.keeps(Rule.VOTES_OF_REPLICAS_THAT_LOST_RECORDS_PROVE_NOTHING) ? evidence : Evidence.COMPLETE);
+        if (!state.isElectedBy(votes)) {
             return this;
         }
-        return asks ? stands(group) : new Leading(group);
+        return preVote ? startElection(state) : new Leader(state);
     }
 
     @Override
     public Role persisted() {
-        return !asks && !votes.containsKey(group.self) && group.disk.isDone(ownVote) ? countOwnVote() : this;
+        return !preVote && !votes.containsKey(state.self) && state.disk.isDone(ownVote) ? countOwnVote() : this;
     }
 
     @Override
     public Role tick() {
-        waited++;
-        return waited < patience ? this : asks(group);
+        elapsedTicks++;
+        return elapsedTicks < electionTimeout ? this : startPreVote(state);
     }
 
     /** Retries the pre-vote on the next tick: the other replica may have refused only because it still had a leader. */
     @Override
-    public void laggardAsks() {
-        if (asks) {
-            patience = Math.min(patience, waited + 1);
+    public void onStalePreVote() {
+        if (preVote) {
+            electionTimeout = Math.min(electionTimeout, elapsedTicks + 1);
         }
     }
 
@@ -89,30 +89,33 @@ final class Candidate implements Role {
      * A rejection after a successful pre-vote means a split vote. There is no leader, so retry without waiting for a
      * full election timeout.
      */
-    private void standAgainSoon() {
-        patience = Math.min(patience, waited + 1 + Follower.patience(group) - group.config.election());
+    private void retrySoon() {
+        electionTimeout = Math.min(
+                electionTimeout,
+                elapsedTicks + 1 + Follower.randomizedElectionTimeout(state) - state.config.electionTimeoutTicks());
     }
 
     @Override
-    public Role received(String from, Message message) {
+    public Role receive(String from, Message message) {
         return switch (message) {
-            case Message.PreVoteAnswer answer -> asks && answer.granted() ? counted(from, answer.evidence()) : this;
-            case Message.VoteAnswer answer -> {
-                if (!asks && !answer.granted()) {
-                    standAgainSoon();
+            case Message.PreVoteResponse answer ->
+                preVote && answer.granted() ? countVote(from, answer.evidence()) : this;
+            case Message.VoteResponse answer -> {
+                if (!preVote && !answer.granted()) {
+                    retrySoon();
                 }
-                yield !asks && answer.granted() ? counted(from, answer.evidence()) : this;
+                yield !preVote && answer.granted() ? countVote(from, answer.evidence()) : this;
             }
             case Message.Vote vote -> {
-                Follower.answerVote(group, from, vote, group.votesFor(from, vote.last()));
+                Follower.sendVoteResponse(state, from, vote, state.tryGrantVote(from, vote.last()));
                 yield this;
             }
-            case Message.Append _, Message.Confirm _, Message.Copy _ -> {
-                Role follower = new Follower(group, from).received(from, message);
-                yield asks && !group.keeps(Rule.A_LEADER_ENDS_A_PRE_VOTE) ? this : follower;
+            case Message.Append _, Message.ConfirmLeader _, Message.StateTransfer _ -> {
+                Role follower = new Follower(state, from).receive(from, message);
+                yield preVote && !state.keeps(Rule.A_LEADER_ENDS_A_PRE_VOTE) ? this : follower;
             }
-            case Message.TakeOver _ -> asks ? stands(group) : this;
-            case Message.PreVote _, Message.Appended _, Message.Rejected _, Message.Outdated _ -> this;
+            case Message.TimeoutNow _ -> preVote ? startElection(state) : this;
+            case Message.PreVote _, Message.Appended _, Message.Rejected _, Message.StaleTerm _ -> this;
         };
     }
 
@@ -122,7 +125,7 @@ final class Candidate implements Role {
     }
 
     @Override
-    public boolean isContent() {
+    public boolean hasLeaderContact() {
         return false;
     }
 

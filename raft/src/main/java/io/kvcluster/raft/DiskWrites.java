@@ -14,10 +14,10 @@ final class DiskWrites {
 
     private record Waiting(long number, String to, Message message) {}
 
-    private final ArrayDeque<Write> underWay = new ArrayDeque<>();
+    private final ArrayDeque<Write> inFlight = new ArrayDeque<>();
     private final Queue<Waiting> waiting = new ArrayDeque<>();
-    private long begun;
-    private long done;
+    private long lastStarted;
+    private long lastCompleted;
     private long durable;
 
     /** @param durable the last durable log index at startup */
@@ -32,40 +32,40 @@ final class DiskWrites {
 
     /** The sequence number of the most recently started write. */
     long latest() {
-        return begun;
+        return lastStarted;
     }
 
     boolean isDone(long number) {
-        return number <= done;
+        return number <= lastCompleted;
     }
 
     long begin(long last, long now) {
-        underWay.add(new Write(++begun, last, now));
-        return begun;
+        inFlight.add(new Write(++lastStarted, last, now));
+        return lastStarted;
     }
 
     /** Discards entries from this index on, including those whose write is still in flight. */
-    void cut(long from) {
+    void truncate(long from) {
         durable = Math.min(durable, from - 1);
-        for (int i = underWay.size(); i > 0; i--) {
-            Write write = underWay.remove();
-            underWay.add(new Write(write.number(), Math.min(write.last(), from - 1), write.begun()));
+        for (int i = inFlight.size(); i > 0; i--) {
+            Write write = inFlight.remove();
+            inFlight.add(new Write(write.number(), Math.min(write.last(), from - 1), write.begun()));
         }
     }
 
-    void done(long number) {
-        Write write = underWay.poll();
+    void complete(long number) {
+        Write write = inFlight.poll();
         if (write == null || write.number() != number) {
             throw new IllegalStateException(
                     "write " + number + " was reported durable, but the oldest write in flight is " + write);
         }
-        done = number;
+        lastCompleted = number;
         durable = Math.max(durable, write.last());
     }
 
     /** Whether a write has been in flight for more than the given number of ticks. */
-    boolean hangs(long now, int ticks) {
-        Write oldest = underWay.peek();
+    boolean isStalled(long now, int ticks) {
+        Write oldest = inFlight.peek();
         return oldest != null && now - oldest.begun() > ticks;
     }
 

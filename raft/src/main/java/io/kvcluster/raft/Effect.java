@@ -13,17 +13,17 @@ public sealed interface Effect {
      * @param number sequence number to report in {@link Event.Persisted}; increases by one
      * @param vote the candidate that this replica voted for in the term, or null
      * @param start the position before the first retained entry
-     * @param cutFrom discard existing entries from this index on; 0 for none
+     * @param truncateFrom discard existing entries from this index on; 0 for none
      * @param first index of the first new entry, if there is one
      */
     record Persist(
             long number,
             Term term,
             @Nullable String vote,
-            Message.Replica replica,
+            Message.ReplicaState replica,
             VoterHistory history,
-            Place start,
-            long cutFrom,
+            LogPosition start,
+            long truncateFrom,
             long first,
             List<Entry> entries)
             implements Effect {
@@ -32,7 +32,7 @@ public sealed interface Effect {
         }
 
         /** Whether both writes have the same hard state, so that only their entries differ. */
-        public boolean promisesTheSame(Persist other) {
+        public boolean hasSameHardState(Persist other) {
             return term.equals(other.term)
                     && Objects.equals(vote, other.vote)
                     && replica.equals(other.replica)
@@ -54,23 +54,23 @@ public sealed interface Effect {
     }
 
     /** This replica cannot confirm these reads. They must be retried on the current leader. */
-    record Lost(List<Long> tokens) implements Effect {
-        public Lost {
+    record ReadsFailed(List<Long> tokens) implements Effect {
+        public ReadsFailed {
             tokens = List.copyOf(tokens);
         }
     }
 
     /** The entries of an {@link Event.Propose} were not appended and never will be. */
-    record Refused(Why why) implements Effect {
-        public enum Why {
+    record Refused(Cause why) implements Effect {
+        public enum Cause {
             NOT_THE_LEADER,
             OVERLOADED
         }
     }
 
     /** Start a state transfer: fetch the peer's records as of this position or later. */
-    record Copy(String from, Place upTo) implements Effect {}
+    record StartStateTransfer(String from, LogPosition upTo) implements Effect {}
 
     /** The leader or the term changed. The peer is null while no leader is known. */
-    record Leader(@Nullable String peer, Term term) implements Effect {}
+    record LeaderChanged(@Nullable String peer, Term term) implements Effect {}
 }

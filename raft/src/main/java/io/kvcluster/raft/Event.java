@@ -24,29 +24,29 @@ public sealed interface Event {
     record Read(long token) implements Event {}
 
     /** The peer did not confirm a leadership check that the host sent itself. Reads query all members for now. */
-    record Silent(String peer) implements Event {}
+    record ConfirmFailed(String peer) implements Event {}
 
     /** Transfers leadership to the peer. */
-    record Transfer(String peer) implements Event {}
+    record TransferLeadership(String peer) implements Event {}
 
     /** The {@link Effect.Persist} with this number is durable. */
     record Persisted(long number) implements Event {}
 
-    /** The state transfer requested by an {@link Effect.Copy} is complete and durable. */
-    record Copied(Place upTo) implements Event {}
+    /** The state transfer requested by an {@link Effect.StartStateTransfer} is complete and durable. */
+    record StateTransferred(LogPosition upTo) implements Event {}
 
     /** A client is waiting and no leader is known: campaign now instead of at the election timeout. */
-    record Wanted() implements Event {}
+    record Campaign() implements Event {}
 
     /** Compacts the log up to this index, which the host has applied. */
-    record Dropped(long upTo, Lacking lacking) implements Event {}
+    record Compact(long upTo, LeftBehind leftBehind) implements Event {}
 
     /** The members that compaction may leave behind. They then need a state transfer. */
-    enum Lacking {
-        NOBODY,
+    enum LeftBehind {
+        NONE,
         /** Members that have not responded recently. */
-        THE_SILENT,
-        ANYBODY
+        UNRESPONSIVE,
+        ANY
     }
 
     /** The members, this one included, whose disks are full. They lead only while no other member can accept writes. */
@@ -57,5 +57,5 @@ public sealed interface Event {
     }
 
     /** The ring changed the group's membership. */
-    record Changed(Members members) implements Event {}
+    record MembershipChanged(RaftMembers members) implements Event {}
 }

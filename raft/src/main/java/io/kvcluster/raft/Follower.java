@@ -5,29 +5,29 @@ import org.jspecify.annotations.Nullable;
 
 /** Appends the leader's entries, and campaigns when the election timeout expires. A learner never campaigns. */
 final class Follower implements Role {
-    private final Group group;
+    private final RaftState state;
     private final @Nullable String leader;
-    private final int patience;
-    private int quiet;
+    private final int electionTimeout;
+    private int elapsedTicks;
     /** This replica voted for another candidate, which gets a full timeout to win. */
     private boolean voted;
 
-    private @Nullable Place copying;
-    private long everywhere;
+    private @Nullable LogPosition transferTarget;
+    private long minMatchIndex;
 
     /** @param leader null if no leader is known */
-    Follower(Group group, @Nullable String leader) {
-        this.group = group;
+    Follower(RaftState state, @Nullable String leader) {
+        this.state = state;
         this.leader = leader;
-        this.patience = patience(group);
+        this.electionTimeout = randomizedElectionTimeout(state);
     }
 
     /** The election timeout in ticks, staggered by ring position and randomized to avoid split votes. */
-    static int patience(Group group) {
-        RaftConfig config = group.config;
-        return config.election()
-                + config.apart() * Math.max(0, group.members.positionOf(group.self))
-                + group.random.nextInt(config.chance() + 1);
+    static int randomizedElectionTimeout(RaftState state) {
+        RaftConfig config = state.config;
+        return config.electionTimeoutTicks()
+                + config.electionStaggerTicks() * Math.max(0, state.members.positionOf(state.self))
+                + state.random.nextInt(config.electionJitterTicks() + 1);
     }
 
     @Override
@@ -36,31 +36,31 @@ final class Follower implements Role {
     }
 
     @Override
-    public boolean isContent() {
-        return leader != null && quiet < group.config.election();
+    public boolean hasLeaderContact() {
+        return leader != null && elapsedTicks < state.config.electionTimeoutTicks();
     }
 
     @Override
     public Role tick() {
-        quiet++;
-        if (quiet < patience) {
+        elapsedTicks++;
+        if (elapsedTicks < electionTimeout) {
             return this;
         }
-        if (group.mayStand()) {
-            return Candidate.asks(group);
+        if (state.mayCampaign()) {
+            return Candidate.startPreVote(state);
         }
-        return leader == null ? this : new Follower(group, null); // so that the host reports the group as leaderless
+        return leader == null ? this : new Follower(state, null); // so that the host reports the group as leaderless
     }
 
     @Override
-    public Role wanted() {
-        return leader == null && !voted && group.mayStand() ? Candidate.asks(group) : this;
+    public Role campaignNow() {
+        return leader == null && !voted && state.mayCampaign() ? Candidate.startPreVote(state) : this;
     }
 
     @Override
-    public void laggardAsks() {
+    public void onStalePreVote() {
         if (!voted) {
-            quiet = Math.max(quiet, patience - 1);
+            elapsedTicks = Math.max(elapsedTicks, electionTimeout - 1);
         }
     }
 
@@ -71,145 +71,147 @@ final class Follower implements Role {
     @Override
     public void linkLost(String peer) {
         if (peer.equals(leader)) {
-            int own = group.members.positionOf(group.self);
-            int before = own > group.members.positionOf(peer) ? own - 1 : own;
-            int left = 1 + group.config.apart() * Math.max(0, before);
-            quiet = Math.max(quiet, Math.max(group.config.election(), patience - left));
+            int own = state.members.positionOf(state.self);
+            int before = own > state.members.positionOf(peer) ? own - 1 : own;
+            int left = 1 + state.config.electionStaggerTicks() * Math.max(0, before);
+            elapsedTicks =
+                    Math.max(elapsedTicks, Math.max(state.config.electionTimeoutTicks(), electionTimeout - left));
         }
     }
 
     @Override
-    public Role received(String from, Message message) {
+    public Role receive(String from, Message message) {
         return switch (message) {
-            case Message.Append append -> follow(from).append(from, append);
-            case Message.Confirm confirm -> follow(from).confirm(from, confirm);
-            case Message.Copy copy -> follow(from).copy(from, copy);
-            case Message.Vote vote -> vote(from, vote);
-            case Message.TakeOver _ -> group.mayStand() ? Candidate.stands(group) : this;
+            case Message.Append append -> follow(from).handleAppend(from, append);
+            case Message.ConfirmLeader confirm -> follow(from).handleConfirm(from, confirm);
+            case Message.StateTransfer copy -> follow(from).handleStateTransfer(from, copy);
+            case Message.Vote vote -> handleVote(from, vote);
+            case Message.TimeoutNow _ -> state.mayCampaign() ? Candidate.startElection(state) : this;
             case Message.PreVote _,
-                    Message.PreVoteAnswer _,
-                    Message.VoteAnswer _,
+                    Message.PreVoteResponse _,
+                    Message.VoteResponse _,
                     Message.Appended _,
                     Message.Rejected _,
-                    Message.Outdated _ -> this;
+                    Message.StaleTerm _ -> this;
         };
     }
 
     @Override
-    public long everywhere() {
-        return everywhere;
+    public long minMatchIndex() {
+        return minMatchIndex;
     }
 
-    private Role vote(String from, Message.Vote vote) {
-        boolean granted = leader == null && group.votesFor(from, vote.last());
-        answerVote(group, from, vote, granted);
+    private Role handleVote(String from, Message.Vote vote) {
+        boolean granted = leader == null && state.tryGrantVote(from, vote.last());
+        sendVoteResponse(state, from, vote, granted);
         if (granted) {
-            quiet = 0;
+            elapsedTicks = 0;
             voted = true;
         }
         return this;
     }
 
-    static void answerVote(Group group, String candidate, Message.Vote vote, boolean granted) {
-        Message answer = new Message.VoteAnswer(group.term(), granted, group.evidenceFor(vote.last()));
-        if (group.keeps(Rule.VOTE_WHEN_DURABLE)) {
-            group.sendWhenStateIsDurable(candidate, answer);
+    static void sendVoteResponse(RaftState state, String candidate, Message.Vote vote, boolean granted) {
+        Message answer = new Message.VoteResponse(state.term(), granted, state.evidenceFor(vote.last()));
+        if (state.keeps(Rule.VOTE_WHEN_DURABLE)) {
+            state.sendWhenStateIsDurable(candidate, answer);
         } else {
-            group.send(candidate, answer);
+            state.send(candidate, answer);
         }
     }
 
     private Follower follow(String from) {
         if (leader == null) {
-            return new Follower(group, from);
+            return new Follower(state, from);
         }
         if (!leader.equals(from)) {
-            throw new IllegalStateException("two leaders, " + leader + " and " + from + ", of " + group);
+            throw new IllegalStateException("two leaders, " + leader + " and " + from + ", of " + state);
         }
-        quiet = 0;
+        elapsedTicks = 0;
         return this;
     }
 
     // --- log replication
 
-    private Follower append(String from, Message.Append message) {
-        everywhere = message.everywhere();
-        if (message.heals() > 0
-                && message.heals() == group.replica().life()
-                && !group.replica().whole()) {
-            group.isWholeAgain();
+    private Follower handleAppend(String from, Message.Append message) {
+        minMatchIndex = message.minMatchIndex();
+        if (message.restoredGeneration() > 0
+                && message.restoredGeneration() == state.replicaState().generation()
+                && !state.replicaState().complete()) {
+            state.markRestored();
         }
         // Entries up to the log start are committed and applied, so they match the leader's.
         int known = Math.clamp(
-                group.log.start().index() - message.previous().index(),
+                state.log.start().index() - message.previous().index(),
                 0,
                 message.entries().size());
-        Place previous = known == 0 ? message.previous() : group.log.start();
-        boolean before = message.previous().index() + known < group.log.start().index();
-        if (!before && !group.log.has(previous)) {
+        LogPosition previous = known == 0 ? message.previous() : state.log.start();
+        boolean before = message.previous().index() + known < state.log.start().index();
+        if (!before && !state.log.has(previous)) {
             reject(from, message);
             return this;
         }
         List<Entry> entries = message.entries().subList(known, message.entries().size());
-        take(message.last() - entries.size(), entries);
-        long verified = group.keeps(Rule.COMMIT_WHAT_WAS_VERIFIED) ? message.last() : group.log.lastIndex();
-        group.commit(Math.min(message.commit(), verified));
-        answer(from, message);
+        appendNewEntries(message.last() - entries.size(), entries);
+        long verified = state.keeps(Rule.COMMIT_WHAT_WAS_VERIFIED) ? message.last() : state.log.lastIndex();
+        state.advanceCommit(Math.min(message.commit(), verified));
+        sendAppendResponse(from, message);
         return this;
     }
 
-    private Follower confirm(String from, Message.Confirm question) {
-        everywhere = question.everywhere();
-        group.sendWhenStateIsDurable(from, appended(0, question.round()));
+    private Follower handleConfirm(String from, Message.ConfirmLeader request) {
+        minMatchIndex = request.minMatchIndex();
+        state.sendWhenStateIsDurable(from, appended(0, request.round()));
         return this;
     }
 
     /** Truncates only at a conflict, because a delayed message may be shorter than the log. */
-    private void take(long after, List<Entry> entries) {
+    private void appendNewEntries(long after, List<Entry> entries) {
         int same = 0;
-        while (same < entries.size() && entries.get(same).term().equals(group.log.termAt(after + same + 1))) {
+        while (same < entries.size() && entries.get(same).term().equals(state.log.termAt(after + same + 1))) {
             same++;
         }
         if (same < entries.size()) {
-            if (after + same < group.log.lastIndex()) {
-                group.cut(after + same + 1);
+            if (after + same < state.log.lastIndex()) {
+                state.truncate(after + same + 1);
             }
-            entries.subList(same, entries.size()).forEach(group::append);
+            entries.subList(same, entries.size()).forEach(state::append);
         }
     }
 
-    private void answer(String from, Message.Append message) {
-        boolean durable = group.disk.durable() >= message.last() || !group.keeps(Rule.ANSWER_WHEN_DURABLE);
+    private void sendAppendResponse(String from, Message.Append message) {
+        boolean durable = state.disk.durable() >= message.last() || !state.keeps(Rule.ANSWER_WHEN_DURABLE);
         if (message.entries().isEmpty() || durable) {
-            long match = durable ? message.last() : group.disk.durable();
-            group.sendWhenStateIsDurable(from, appended(match, message.round()));
+            long match = durable ? message.last() : state.disk.durable();
+            state.sendWhenStateIsDurable(from, appended(match, message.round()));
         } else {
-            group.sendWhenLogIsDurable(from, appended(message.last(), message.round()));
+            state.sendWhenLogIsDurable(from, appended(message.last(), message.round()));
         }
     }
 
     private Message appended(long match, long round) {
-        return new Message.Appended(group.term(), match, round, group.replica());
+        return new Message.Appended(state.term(), match, round, state.replicaState());
     }
 
     private void reject(String from, Message.Append message) {
         long at = message.previous().index();
-        Place there = at > group.log.lastIndex() ? Place.START : group.log.firstOfTermAt(at);
-        group.sendWhenStateIsDurable(
+        LogPosition there = at > state.log.lastIndex() ? LogPosition.START : state.log.firstOfTermAt(at);
+        state.sendWhenStateIsDurable(
                 from,
-                new Message.Rejected(group.term(), at, there, group.log.lastIndex(), message.round(), group.replica()));
+                new Message.Rejected(
+                        state.term(), at, there, state.log.lastIndex(), message.round(), state.replicaState()));
     }
 
     // --- state transfer
 
-    private Follower copy(String from, Message.Copy copy) {
-        boolean here = copy.upTo().index() <= group.commit() || group.log.has(copy.upTo());
-        if (!here && !copy.upTo().equals(copying)) {
-            copying = copy.upTo();
-            group.ask(new Effect.Copy(from, copy.upTo()));
+    private Follower handleStateTransfer(String from, Message.StateTransfer copy) {
+        boolean here = copy.upTo().index() <= state.commitIndex() || state.log.has(copy.upTo());
+        if (!here && !copy.upTo().equals(transferTarget)) {
+            transferTarget = copy.upTo();
+            state.emit(new Effect.StartStateTransfer(from, copy.upTo()));
         }
-        group.sendWhenStateIsDurable(
-                from, appended(here ? Math.min(copy.upTo().index(), group.disk.durable()) : 0, copy.round()));
+        state.sendWhenStateIsDurable(
+                from, appended(here ? Math.min(copy.upTo().index(), state.disk.durable()) : 0, copy.round()));
         return this;
     }
 }

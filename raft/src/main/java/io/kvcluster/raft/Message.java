@@ -8,23 +8,30 @@ public sealed interface Message {
     Term term();
 
     /** Asks whether the receiver would grant a vote. Changes no state at the receiver. */
-    record PreVote(Term term, Place last) implements Message {}
+    record PreVote(Term term, LogPosition last) implements Message {}
 
-    record PreVoteAnswer(Term term, boolean granted, Evidence evidence) implements Message {}
+    record PreVoteResponse(Term term, boolean granted, Evidence evidence) implements Message {}
 
-    record Vote(Term term, Place last) implements Message {}
+    record Vote(Term term, LogPosition last) implements Message {}
 
-    record VoteAnswer(Term term, boolean granted, Evidence evidence) implements Message {}
+    record VoteResponse(Term term, boolean granted, Evidence evidence) implements Message {}
 
     /**
      * AppendEntries. Without entries, it is a heartbeat.
      *
      * @param commit the leader's commit index
      * @param round the latest ReadIndex round
-     * @param everywhere the index up to which every member holds the log durably
-     * @param heals the receiver's data generation ({@link Replica#life}) that is now fully restored; 0 for none
+     * @param minMatchIndex the index up to which every member holds the log durably
+     * @param restoredGeneration the receiver's data generation ({@link ReplicaState#generation}) that is now fully restored; 0 for none
      */
-    record Append(Term term, Place previous, List<Entry> entries, long commit, long round, long everywhere, long heals)
+    record Append(
+            Term term,
+            LogPosition previous,
+            List<Entry> entries,
+            long commit,
+            long round,
+            long minMatchIndex,
+            long restoredGeneration)
             implements Message {
         public Append {
             entries = List.copyOf(entries);
@@ -36,7 +43,8 @@ public sealed interface Message {
 
         /** The same append with only its first entries. */
         public Append truncated(int count) {
-            return new Append(term, previous, entries.subList(0, count), commit, round, everywhere, heals);
+            return new Append(
+                    term, previous, entries.subList(0, count), commit, round, minMatchIndex, restoredGeneration);
         }
     }
 
@@ -44,45 +52,46 @@ public sealed interface Message {
      * A leadership check for a ReadIndex round. The follower responds as to a heartbeat, with a match index of 0. It
      * does not replace a heartbeat.
      *
-     * @param everywhere as in {@link Append}
+     * @param minMatchIndex as in {@link Append}
      */
-    record Confirm(Term term, long round, long everywhere) implements Message {}
+    record ConfirmLeader(Term term, long round, long minMatchIndex) implements Message {}
 
     /**
      * Accepts an append.
      *
      * @param match the last index at which the sender's durable log matches the leader's
      */
-    record Appended(Term term, long match, long round, Replica replica) implements Message {}
+    record Appended(Term term, long match, long round, ReplicaState replica) implements Message {}
 
     /**
      * Rejects an append whose previous entry is missing or has another term.
      *
-     * @param at the append's previous index
-     * @param there the sender's first entry of the conflicting term, or {@link Place#START} if its log is shorter
+     * @param previousIndex the append's previous index
+     * @param conflict the sender's first entry of the conflicting term, or {@link LogPosition#START} if its log is shorter
      * @param last the sender's last index
      */
-    record Rejected(Term term, long at, Place there, long last, long round, Replica replica) implements Message {}
+    record Rejected(Term term, long previousIndex, LogPosition conflict, long last, long round, ReplicaState replica)
+            implements Message {}
 
     /**
      * The leader has compacted entries that the receiver needs. The receiver must fetch the records as of this position
      * or later.
      */
-    record Copy(Term term, Place upTo, long round) implements Message {}
+    record StateTransfer(Term term, LogPosition upTo, long round) implements Message {}
 
     /** Tells an up-to-date follower to start an election immediately (section 3.10 of the thesis). */
-    record TakeOver(Term term) implements Message {}
+    record TimeoutNow(Term term) implements Message {}
 
     /** Responds to a message of an older term. */
-    record Outdated(Term term) implements Message {}
+    record StaleTerm(Term term) implements Message {}
 
     /**
      * The integrity of a replica's data.
      *
-     * @param life the data generation, which increases whenever the replica loses data
-     * @param whole false from a data loss until a leader has restored the replica
+     * @param generation the data generation, which increases whenever the replica loses data
+     * @param complete false from a data loss until a leader has restored the replica
      */
-    record Replica(long life, boolean whole) {
-        public static final Replica SOUND = new Replica(0, true);
+    record ReplicaState(long generation, boolean complete) {
+        public static final ReplicaState INITIAL = new ReplicaState(0, true);
     }
 }

@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader's view of one other member. */
 final class Progress {
-    private static final int MOST_RETRIES = 5;
+    private static final int MAX_RETRIES = 5;
 
     private record Sent(long previous, long last, int bytes, long at) {}
 
     /** The last index that is known to be durable on the member. */
-    private long match;
+    private long matchIndex;
     /** The index of the next entry to send. */
-    private long next;
+    private long nextIndex;
     /** Only one append is in flight until the leader has found where the two logs match. */
     private boolean probing = true;
 
@@ -22,141 +22,141 @@ final class Progress {
     private int retries;
 
     /** The highest commit index and ReadIndex round sent to the member. */
-    private long toldCommit;
+    private long sentCommit;
 
-    private long toldRound;
-    private long spokenAt;
+    private long sentRound;
+    private long lastSentAt;
     /** The ticks of the last two appends that carried entries. */
     private long entriesAt = Long.MIN_VALUE;
 
     private long entriesBefore = Long.MIN_VALUE;
 
-    private long heardAt;
+    private long lastResponseAt;
     private long confirmedRound;
 
-    private Message.Replica replica = Message.Replica.SOUND;
+    private Message.ReplicaState replica = Message.ReplicaState.INITIAL;
     /** The match index at which an incomplete member is restored. */
-    private long wholeFrom;
+    private long restoredAtIndex;
     /** The target of the state transfer in progress, if any. */
-    private @Nullable Place copy;
+    private @Nullable LogPosition transferTarget;
 
-    Progress(long next, long now) {
-        this.next = next;
-        this.heardAt = now;
+    Progress(long nextIndex, long now) {
+        this.nextIndex = nextIndex;
+        this.lastResponseAt = now;
     }
 
-    long match() {
-        return match;
+    long matchIndex() {
+        return matchIndex;
     }
 
-    long next() {
-        return next;
+    long nextIndex() {
+        return nextIndex;
     }
 
     long confirmedRound() {
         return confirmedRound;
     }
 
-    @Nullable Place copy() {
-        return copy;
+    @Nullable LogPosition transferTarget() {
+        return transferTarget;
     }
 
-    void copyFrom(Place place) {
-        copy = place;
+    void startStateTransfer(LogPosition position) {
+        transferTarget = position;
     }
 
-    long life() {
-        return replica.life();
+    long generation() {
+        return replica.generation();
     }
 
-    boolean isWhole() {
-        return replica.whole();
+    boolean isComplete() {
+        return replica.complete();
     }
 
     /** The data generation to declare restored because the member has caught up; 0 for none. */
-    long heals() {
-        return !replica.whole() && match >= wholeFrom ? replica.life() : 0;
+    long restoredGeneration() {
+        return !replica.complete() && matchIndex >= restoredAtIndex ? replica.generation() : 0;
     }
 
-    long heardAt() {
-        return heardAt;
+    long lastResponseAt() {
+        return lastResponseAt;
     }
 
-    boolean wasHeardWithin(int ticks, long now) {
-        return now - heardAt <= ticks;
+    boolean respondedWithin(int ticks, long now) {
+        return now - lastResponseAt <= ticks;
     }
 
     // --- sending
 
-    boolean mayTake(RaftConfig config) {
+    boolean canSend(RaftConfig config) {
         return probing
                 ? inFlight.isEmpty()
-                : inFlight.size() < config.inFlightAppends() && inFlightBytes < config.inFlightBytes();
+                : inFlight.size() < config.maxInFlightAppends() && inFlightBytes < config.maxInFlightBytes();
     }
 
     void sent(Message.Append append, int bytes, long now) {
         if (!append.entries().isEmpty()) {
-            next = append.last() + 1;
+            nextIndex = append.last() + 1;
             inFlight.add(new Sent(append.previous().index(), append.last(), bytes, now));
             inFlightBytes += bytes;
             entriesBefore = entriesAt;
             entriesAt = now;
         }
-        told(append.commit(), append.round(), now);
+        recordSent(append.commit(), append.round(), now);
     }
 
-    void told(long commit, long round, long now) {
-        toldCommit = Math.max(toldCommit, commit);
-        toldRound = round;
-        spokenAt = now;
+    void recordSent(long commit, long round, long now) {
+        sentCommit = Math.max(sentCommit, commit);
+        sentRound = round;
+        lastSentAt = now;
     }
 
     /** Records a leadership check, which carries no commit index and does not count as a heartbeat. */
-    void asked(long round) {
-        toldRound = round;
+    void recordConfirmSent(long round) {
+        sentRound = round;
     }
 
-    long toldRound() {
-        return toldRound;
+    long sentRound() {
+        return sentRound;
     }
 
     /**
      * Whether to send a heartbeat. A new commit index waits for the next tick, and one tick longer under load, because
      * the next append usually carries it.
      */
-    boolean isDue(long commit, int beat, long now) {
+    boolean isHeartbeatDue(long commit, int heartbeatTicks, long now) {
         boolean moreEntries = entriesBefore >= now - 1;
-        return (toldCommit < commit && now > spokenAt && !moreEntries) || now - spokenAt >= beat;
+        return (sentCommit < commit && now > lastSentAt && !moreEntries) || now - lastSentAt >= heartbeatTicks;
     }
 
     // --- responses
 
     /** Records a response. Returns false if it predates the member's latest data loss. */
-    boolean heard(Message.Replica its, long round, long lastIndex, long now) {
-        if (its.life() < replica.life()) {
+    boolean recordResponse(Message.ReplicaState reported, long round, long lastIndex, long now) {
+        if (reported.generation() < replica.generation()) {
             return false;
         }
-        if (its.life() > replica.life()) {
-            match = 0;
-            wholeFrom = lastIndex;
-            again(next);
+        if (reported.generation() > replica.generation()) {
+            matchIndex = 0;
+            restoredAtIndex = lastIndex;
+            probeFrom(nextIndex);
         }
-        replica = its;
-        heardAt = now;
+        replica = reported;
+        lastResponseAt = now;
         confirmedRound = Math.max(confirmedRound, round);
         return true;
     }
 
     void appended(long index) {
-        match = Math.max(match, index);
-        next = Math.max(next, match + 1);
-        while (!inFlight.isEmpty() && inFlight.element().last() <= match) {
+        matchIndex = Math.max(matchIndex, index);
+        nextIndex = Math.max(nextIndex, matchIndex + 1);
+        while (!inFlight.isEmpty() && inFlight.element().last() <= matchIndex) {
             inFlightBytes -= inFlight.remove().bytes();
             probing = false;
             retries = 0;
         }
-        if (copy != null && match >= copy.index()) {
-            copy = null;
+        if (transferTarget != null && matchIndex >= transferTarget.index()) {
+            transferTarget = null;
         }
     }
 
@@ -177,8 +177,8 @@ final class Progress {
     }
 
     /** Resumes in probing mode from this index. */
-    void again(long from) {
-        next = Math.max(match + 1, from);
+    void probeFrom(long from) {
+        nextIndex = Math.max(matchIndex + 1, from);
         probing = true;
         inFlight.clear();
         inFlightBytes = 0;
@@ -187,22 +187,22 @@ final class Progress {
     /** Resends immediately and resets the backoff. */
     void linkLost() {
         retries = 0;
-        repeat();
+        resend();
     }
 
     /** Resends unacknowledged entries with exponential backoff, so that a busy member does not get more work. */
     void retry(int ticks, long now) {
         if (!inFlight.isEmpty() && now - inFlight.element().at() > (long) ticks << retries) {
-            retries = Math.min(retries + 1, MOST_RETRIES);
-            repeat();
+            retries = Math.min(retries + 1, MAX_RETRIES);
+            resend();
         }
     }
 
     /**
-     * Resumes from the oldest unacknowledged append. Resuming from {@link #match} would be wrong for a new leader,
+     * Resumes from the oldest unacknowledged append. Resuming from {@link #matchIndex} would be wrong for a new leader,
      * where it is still 0 and would force a state transfer.
      */
-    private void repeat() {
-        again(inFlight.isEmpty() ? next : inFlight.element().previous() + 1);
+    private void resend() {
+        probeFrom(inFlight.isEmpty() ? nextIndex : inFlight.element().previous() + 1);
     }
 }

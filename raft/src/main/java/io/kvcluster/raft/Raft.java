@@ -9,27 +9,33 @@ import org.jspecify.annotations.Nullable;
 
 /** One replica of one Raft group. Not thread-safe: the host calls it from the thread that owns the partition. */
 public final class Raft {
-    private final Group group;
+    private final RaftState state;
     private Role role;
-    private @Nullable String toldLeader;
-    private Term toldTerm;
-    private @Nullable Followed followed;
+    private @Nullable String reportedLeader;
+    private Term reportedTerm;
+    private @Nullable FollowedLeader followed;
 
     /**
      * @param self this replica's name in the membership
      * @param members the current membership; if it is newer than the stored term, a new term starts
      */
-    public Raft(String self, RaftConfig config, RandomGenerator random, Members members, Stored stored) {
+    public Raft(String self, RaftConfig config, RandomGenerator random, RaftMembers members, PersistentState stored) {
         this(self, config, random, members, stored, EnumSet.noneOf(Rule.class));
     }
 
     /** @param broken rules that a test takes away */
-    Raft(String self, RaftConfig config, RandomGenerator random, Members members, Stored stored, Set<Rule> broken) {
-        this.group = new Group(self, config, random, members, stored, broken);
-        this.role = new Follower(group, null);
-        this.toldTerm = stored.term();
-        if (members.epoch() > stored.term().ring()) {
-            group.enter(new Term(members.epoch(), 0));
+    Raft(
+            String self,
+            RaftConfig config,
+            RandomGenerator random,
+            RaftMembers members,
+            PersistentState stored,
+            Set<Rule> broken) {
+        this.state = new RaftState(self, config, random, members, stored, broken);
+        this.role = new Follower(state, null);
+        this.reportedTerm = stored.term();
+        if (members.epoch() > stored.term().epoch()) {
+            state.enterTerm(new Term(members.epoch(), 0));
         }
     }
 
@@ -37,168 +43,171 @@ public final class Raft {
     public List<Effect> step(Event event) {
         switch (event) {
             case Event.Tick _ -> {
-                group.now++;
+                state.now++;
                 become(role.tick());
             }
-            case Event.Received(String from, Message message) -> received(from, message);
+            case Event.Received(String from, Message message) -> receive(from, message);
             case Event.LinkLost(String peer) -> role.linkLost(peer);
             case Event.Propose(List<Integer> sizes) -> propose(sizes);
             case Event.Read(long token) -> read(token);
-            case Event.Silent _ -> {
-                if (role instanceof Leading leading) {
-                    leading.silent();
+            case Event.ConfirmFailed _ -> {
+                if (role instanceof Leader leader) {
+                    leader.queryAllMembers();
                 }
             }
-            case Event.Transfer(String peer) -> {
-                if (role instanceof Leading leading) {
-                    leading.transferTo(peer);
+            case Event.TransferLeadership(String peer) -> {
+                if (role instanceof Leader leader) {
+                    leader.transferTo(peer);
                 }
             }
             case Event.Persisted(long number) -> {
-                group.disk.done(number);
-                group.releaseMessages();
+                state.disk.complete(number);
+                state.releaseMessages();
                 become(role.persisted());
             }
-            case Event.Copied(Place upTo) -> group.copied(upTo);
-            case Event.Wanted _ -> become(role.wanted());
-            case Event.Dropped(long upTo, Event.Lacking lacking) ->
-                group.dropped(
+            case Event.StateTransferred(LogPosition upTo) -> state.completeStateTransfer(upTo);
+            case Event.Campaign _ -> become(role.campaignNow());
+            case Event.Compact(long upTo, Event.LeftBehind lacking) ->
+                state.compact(
                         switch (lacking) {
-                            case NOBODY -> Math.min(upTo, role.everywhere());
-                            case THE_SILENT -> Math.min(upTo, role.neededAfter());
-                            case ANYBODY -> upTo;
+                            case NONE -> Math.min(upTo, role.minMatchIndex());
+                            case UNRESPONSIVE -> Math.min(upTo, role.minResponsiveMatchIndex());
+                            case ANY -> upTo;
                         });
             case Event.DisksFull(Set<String> members) -> {
-                group.fullDisks = members;
-                if (role instanceof Leading leading) {
-                    leading.resendUnanswered();
+                state.fullDisks = members;
+                if (role instanceof Leader leader) {
+                    leader.resendUnanswered();
                 }
             }
-            case Event.Changed(Members members) -> changed(members);
+            case Event.MembershipChanged(RaftMembers members) -> changeMembership(members);
         }
-        role.settle();
-        tellLeader();
-        return group.effects();
+        role.finishStep();
+        reportLeaderChange();
+        return state.takeEffects();
     }
 
     private void propose(List<Integer> sizes) {
-        if (role instanceof Leading leading) {
-            leading.propose(sizes);
+        if (role instanceof Leader leader) {
+            leader.propose(sizes);
         } else {
-            group.ask(new Effect.Refused(Effect.Refused.Why.NOT_THE_LEADER));
+            state.emit(new Effect.Refused(Effect.Refused.Cause.NOT_THE_LEADER));
         }
     }
 
     private void read(long token) {
-        if (role instanceof Leading leading) {
-            leading.read(token);
+        if (role instanceof Leader leader) {
+            leader.read(token);
         } else {
-            group.ask(new Effect.Lost(List.of(token)));
+            state.emit(new Effect.ReadsFailed(List.of(token)));
         }
     }
 
     private void become(Role next) {
         if (next != role) {
-            role.ends();
+            role.onExit();
             role = next;
         }
     }
 
-    private void tellLeader() {
-        if (!Objects.equals(role.leader(), toldLeader) || !group.term().equals(toldTerm)) {
-            toldLeader = role.leader();
-            toldTerm = group.term();
-            group.ask(new Effect.Leader(toldLeader, toldTerm));
+    private void reportLeaderChange() {
+        if (!Objects.equals(role.leader(), reportedLeader) || !state.term().equals(reportedTerm)) {
+            reportedLeader = role.leader();
+            reportedTerm = state.term();
+            state.emit(new Effect.LeaderChanged(reportedLeader, reportedTerm));
         }
     }
 
     /** A membership change starts a new term, and one replica campaigns immediately. */
-    private void changed(Members members) {
-        if (members.epoch() < group.members.epoch()) {
+    private void changeMembership(RaftMembers members) {
+        if (members.epoch() < state.members.epoch()) {
             return;
         }
-        boolean later = members.epoch() > group.members.epoch();
+        boolean later = members.epoch() > state.members.epoch();
         String before = role.leader();
-        group.members = members;
-        if (later && group.keeps(Rule.A_RING_BEGINS_A_TERM)) {
-            group.enter(new Term(members.epoch(), 0));
-            become(group.mayStand() && isFirstToStand(before) ? Candidate.stands(group) : new Follower(group, null));
+        state.members = members;
+        if (later && state.keeps(Rule.A_RING_BEGINS_A_TERM)) {
+            state.enterTerm(new Term(members.epoch(), 0));
+            become(
+                    state.mayCampaign() && isFirstToCampaign(before)
+                            ? Candidate.startElection(state)
+                            : new Follower(state, null));
         }
     }
 
     /** The previous leader campaigns, because its log is up to date. Without one, the preferred leader does. */
-    private boolean isFirstToStand(@Nullable String before) {
-        return before != null && group.members.isVoter(before)
-                ? before.equals(group.self)
-                : group.members.positionOf(group.self) == 0;
+    private boolean isFirstToCampaign(@Nullable String before) {
+        return before != null && state.members.isVoter(before)
+                ? before.equals(state.self)
+                : state.members.positionOf(state.self) == 0;
     }
 
-    private void received(String from, Message message) {
-        boolean sameRing = message.term().ring() == group.members.epoch() || !group.keeps(Rule.A_RING_BEGINS_A_TERM);
-        if (!sameRing || !group.members.isMember(from)) {
+    private void receive(String from, Message message) {
+        boolean sameRing = message.term().epoch() == state.members.epoch() || !state.keeps(Rule.A_RING_BEGINS_A_TERM);
+        if (!sameRing || !state.members.isMember(from)) {
             return; // the hosts synchronize their rings separately
         }
         switch (message) {
-            case Message.PreVote question -> answer(from, question);
-            case Message.PreVoteAnswer answer -> {
-                if (answer.term().equals(group.term().next())) {
-                    become(role.received(from, message));
+            case Message.PreVote request -> handlePreVote(from, request);
+            case Message.PreVoteResponse answer -> {
+                if (answer.term().equals(state.term().next())) {
+                    become(role.receive(from, message));
                 }
             }
             case Message.Vote _,
-                    Message.VoteAnswer _,
+                    Message.VoteResponse _,
                     Message.Append _,
-                    Message.Confirm _,
+                    Message.ConfirmLeader _,
                     Message.Appended _,
                     Message.Rejected _,
-                    Message.Copy _,
-                    Message.TakeOver _,
-                    Message.Outdated _ -> inItsTerm(from, message);
+                    Message.StateTransfer _,
+                    Message.TimeoutNow _,
+                    Message.StaleTerm _ -> checkTermAndDispatch(from, message);
         }
     }
 
-    private void answer(String from, Message.PreVote question) {
-        if (!question.term().isAfter(group.term())) {
-            group.send(from, new Message.Outdated(group.term()));
+    private void handlePreVote(String from, Message.PreVote request) {
+        if (!request.term().isAfter(state.term())) {
+            state.send(from, new Message.StaleTerm(state.term()));
         } else {
-            boolean granted = !role.isContent() && group.mayVoteFor(question.last());
-            if (!granted && !role.isContent()) {
-                role.laggardAsks();
+            boolean granted = !role.hasLeaderContact() && state.mayVoteFor(request.last());
+            if (!granted && !role.hasLeaderContact()) {
+                role.onStalePreVote();
             }
-            group.send(from, new Message.PreVoteAnswer(question.term(), granted, group.evidenceFor(question.last())));
+            state.send(from, new Message.PreVoteResponse(request.term(), granted, state.evidenceFor(request.last())));
         }
     }
 
-    private void inItsTerm(String from, Message message) {
-        int order = message.term().compareTo(group.term());
+    private void checkTermAndDispatch(String from, Message message) {
+        int order = message.term().compareTo(state.term());
         if (order > 0) {
-            group.enter(message.term());
-            become(new Follower(group, null));
+            state.enterTerm(message.term());
+            become(new Follower(state, null));
         } else if (order < 0) {
             switch (message) {
-                case Message.Vote _, Message.Append _, Message.Confirm _, Message.Copy _ ->
-                    group.send(from, new Message.Outdated(group.term()));
+                case Message.Vote _, Message.Append _, Message.ConfirmLeader _, Message.StateTransfer _ ->
+                    state.send(from, new Message.StaleTerm(state.term()));
                 case Message.PreVote _,
-                        Message.PreVoteAnswer _,
-                        Message.VoteAnswer _,
+                        Message.PreVoteResponse _,
+                        Message.VoteResponse _,
                         Message.Appended _,
                         Message.Rejected _,
-                        Message.TakeOver _,
-                        Message.Outdated _ -> {
-                    if (!group.keeps(Rule.ANSWERS_OF_OTHER_TERMS_ARE_DROPPED)) {
-                        become(role.received(from, message));
+                        Message.TimeoutNow _,
+                        Message.StaleTerm _ -> {
+                    if (!state.keeps(Rule.ANSWERS_OF_OTHER_TERMS_ARE_DROPPED)) {
+                        become(role.receive(from, message));
                     }
                 }
             }
             return;
         }
-        become(role.received(from, message));
+        become(role.receive(from, message));
     }
 
     // --- state for the host
 
     public Term term() {
-        return group.term();
+        return state.term();
     }
 
     /** Returns null if no leader is known. */
@@ -209,24 +218,25 @@ public final class Raft {
     /**
      * The leader that this replica follows in a durable term.
      *
-     * @param life the data generation of this replica, which is complete
+     * @param generation the data generation of this replica, which is complete
      */
-    public record Followed(String leader, Term term, long life) {}
+    public record FollowedLeader(String leader, Term term, long generation) {}
 
     /**
      * Returns null unless this replica is a complete follower in a durable term. While the result is unchanged, the
-     * host may confirm that leader's {@link Message.Confirm} requests without calling {@link #step}.
+     * host may confirm that leader's {@link Message.ConfirmLeader} requests without calling {@link #step}.
      */
     @SuppressWarnings("ReferenceEquality") // runs after every step; a false mismatch only allocates a new record
-    public @Nullable Followed followed() {
+    public @Nullable FollowedLeader followed() {
         String leader = role.leader();
-        if (leader == null || !(role instanceof Follower) || !group.isStateDurable() || !isWhole()) {
+        if (leader == null || !(role instanceof Follower) || !state.isStateDurable() || !isComplete()) {
             followed = null;
         } else if (followed == null
-                || followed.term() != group.term()
+                || followed.term() != state.term()
                 || followed.leader() != leader
-                || followed.life() != group.replica().life()) {
-            followed = new Followed(leader, group.term(), group.replica().life());
+                || followed.generation() != state.replicaState().generation()) {
+            followed = new FollowedLeader(
+                    leader, state.term(), state.replicaState().generation());
         }
         return followed;
     }
@@ -246,17 +256,17 @@ public final class Raft {
      * @param life the peer's data generation
      */
     public boolean isFollowedBy(String peer, Term term, long life) {
-        return term.equals(group.term()) && role.isFollowedBy(peer, life);
+        return term.equals(state.term()) && role.isFollowedBy(peer, life);
     }
 
     /** False from a data loss until a leader has restored this replica. */
-    public boolean isWhole() {
-        return group.replica().whole();
+    public boolean isComplete() {
+        return state.replicaState().complete();
     }
 
     /** Whether this replica leads and has committed an entry of its term, so that it can serve reads. */
     public boolean servesReads() {
-        return role instanceof Leading leading && leading.mayRead();
+        return role instanceof Leader leader && leader.mayRead();
     }
 
     /** The number of entries by which the slowest member lags; 0 unless this replica is the leader. */
@@ -265,25 +275,25 @@ public final class Raft {
     }
 
     /** The last log index that is durable on this replica. */
-    public long durable() {
-        return group.disk.durable();
+    public long durableIndex() {
+        return state.disk.durable();
     }
 
-    public long commit() {
-        return group.commit();
+    public long commitIndex() {
+        return state.commitIndex();
     }
 
     /** The position before the first retained entry. */
-    public Place start() {
-        return group.log.start();
+    public LogPosition start() {
+        return state.log.start();
     }
 
-    public Place last() {
-        return group.log.last();
+    public LogPosition last() {
+        return state.log.last();
     }
 
     @Override
     public String toString() {
-        return group.toString();
+        return state.toString();
     }
 }

@@ -3,77 +3,77 @@ package io.kvcluster.raft;
 /**
  * Timeouts, in ticks, and limits.
  *
- * @param election a follower campaigns after this time without a leader; a leader steps down after this time without a
+ * @param electionTimeoutTicks a follower campaigns after this time without a leader; a leader steps down after this time without a
  *     quorum
- * @param apart added to the election timeout for each ring position, to avoid split votes
- * @param chance maximum random addition to the election timeout
- * @param beat heartbeat interval
- * @param appendBytes maximum payload of one append; a larger entry is sent alone
- * @param inFlightBytes maximum unacknowledged bytes per peer
- * @param inFlightAppends maximum unacknowledged appends per peer
- * @param uncommittedBytes proposals are refused above this many uncommitted bytes
- * @param uncommittedEntries proposals are refused above this many uncommitted entries
- * @param keptEntries applied entries to retain; a peer that needs older ones gets a state transfer
- * @param home delay before leadership returns to the partition's first replica
+ * @param electionStaggerTicks added to the election timeout for each ring position, to avoid split votes
+ * @param electionJitterTicks maximum random addition to the election timeout
+ * @param heartbeatTicks heartbeat interval
+ * @param maxAppendBytes maximum payload of one append; a larger entry is sent alone
+ * @param maxInFlightBytes maximum unacknowledged bytes per peer
+ * @param maxInFlightAppends maximum unacknowledged appends per peer
+ * @param maxUncommittedBytes proposals are refused above this many uncommitted bytes
+ * @param maxUncommittedEntries proposals are refused above this many uncommitted entries
+ * @param retainedEntries applied entries to retain; a peer that needs older ones gets a state transfer
+ * @param preferredLeaderDelayTicks delay before leadership returns to the partition's first replica
  */
 public record RaftConfig(
-        int election,
-        int apart,
-        int chance,
-        int beat,
-        int appendBytes,
-        int inFlightBytes,
-        int inFlightAppends,
-        int uncommittedBytes,
-        int uncommittedEntries,
-        int keptEntries,
-        int home) {
+        int electionTimeoutTicks,
+        int electionStaggerTicks,
+        int electionJitterTicks,
+        int heartbeatTicks,
+        int maxAppendBytes,
+        int maxInFlightBytes,
+        int maxInFlightAppends,
+        int maxUncommittedBytes,
+        int maxUncommittedEntries,
+        int retainedEntries,
+        int preferredLeaderDelayTicks) {
     /** Assumes ticks of 50 ms. */
     public static final RaftConfig DEFAULT =
             new RaftConfig(10, 2, 2, 3, 1 << 20, 4 << 20, 16, 16 << 20, 4_096, 8_192, 200);
 
-    public RaftConfig standing(int ticksApart, int ticksOfChance) {
+    public RaftConfig withElectionSpread(int staggerTicks, int jitterTicks) {
         return new RaftConfig(
-                election,
-                ticksApart,
-                ticksOfChance,
-                beat,
-                appendBytes,
-                inFlightBytes,
-                inFlightAppends,
-                uncommittedBytes,
-                uncommittedEntries,
-                keptEntries,
-                home);
+                electionTimeoutTicks,
+                staggerTicks,
+                jitterTicks,
+                heartbeatTicks,
+                maxAppendBytes,
+                maxInFlightBytes,
+                maxInFlightAppends,
+                maxUncommittedBytes,
+                maxUncommittedEntries,
+                retainedEntries,
+                preferredLeaderDelayTicks);
     }
 
     public RaftConfig withElectionTicks(int ticks) {
         return new RaftConfig(
                 ticks,
-                apart,
-                chance,
-                beat,
-                appendBytes,
-                inFlightBytes,
-                inFlightAppends,
-                uncommittedBytes,
-                uncommittedEntries,
-                keptEntries,
-                home);
+                electionStaggerTicks,
+                electionJitterTicks,
+                heartbeatTicks,
+                maxAppendBytes,
+                maxInFlightBytes,
+                maxInFlightAppends,
+                maxUncommittedBytes,
+                maxUncommittedEntries,
+                retainedEntries,
+                preferredLeaderDelayTicks);
     }
 
-    public RaftConfig keeping(int entries) {
+    public RaftConfig withRetainedEntries(int entries) {
         return new RaftConfig(
-                election,
-                apart,
-                chance,
-                beat,
-                appendBytes,
-                inFlightBytes,
-                inFlightAppends,
-                uncommittedBytes,
-                uncommittedEntries,
+                electionTimeoutTicks,
+                electionStaggerTicks,
+                electionJitterTicks,
+                heartbeatTicks,
+                maxAppendBytes,
+                maxInFlightBytes,
+                maxInFlightAppends,
+                maxUncommittedBytes,
+                maxUncommittedEntries,
                 entries,
-                home);
+                preferredLeaderDelayTicks);
     }
 }

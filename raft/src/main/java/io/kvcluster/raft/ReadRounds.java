@@ -10,24 +10,24 @@ import java.util.function.LongPredicate;
  * in flight, because the responses to that round may predate the read.
  */
 final class ReadRounds {
-    private static final int MOST_UNDER_WAY = 2;
+    private static final int MAX_IN_FLIGHT = 2;
 
     private record Round(long number, long index, long begunAt, List<Long> tokens) {}
 
-    private final ArrayDeque<Round> underWay = new ArrayDeque<>();
-    private List<Long> gathering = new ArrayList<>();
+    private final ArrayDeque<Round> inFlight = new ArrayDeque<>();
+    private List<Long> nextRound = new ArrayList<>();
     private long latest;
 
     void add(long token) {
-        gathering.add(token);
+        nextRound.add(token);
     }
 
     /** Adds to the round that was begun last, which no read may do. */
     void joinLatest(long token) {
-        if (underWay.isEmpty()) {
+        if (inFlight.isEmpty()) {
             add(token);
         } else {
-            underWay.getLast().tokens().add(token);
+            inFlight.getLast().tokens().add(token);
         }
     }
 
@@ -41,9 +41,9 @@ final class ReadRounds {
      * @param index the read index of the round
      */
     void begin(long index, long now) {
-        if (!gathering.isEmpty() && underWay.size() < MOST_UNDER_WAY) {
-            underWay.add(new Round(++latest, index, now, gathering));
-            gathering = new ArrayList<>();
+        if (!nextRound.isEmpty() && inFlight.size() < MAX_IN_FLIGHT) {
+            inFlight.add(new Round(++latest, index, now, nextRound));
+            nextRound = new ArrayList<>();
         }
     }
 
@@ -52,21 +52,21 @@ final class ReadRounds {
      * tick.
      */
     boolean isLate(long now) {
-        return !underWay.isEmpty() && underWay.element().begunAt() < now - 1;
+        return !inFlight.isEmpty() && inFlight.element().begunAt() < now - 1;
     }
 
     /** Releases the reads of confirmed rounds. */
-    void answer(LongPredicate confirmed, Group group) {
-        while (!underWay.isEmpty() && confirmed.test(underWay.element().number())) {
-            Round round = underWay.remove();
-            group.ask(new Effect.Readable(round.index(), round.tokens()));
+    void releaseConfirmed(LongPredicate confirmed, RaftState state) {
+        while (!inFlight.isEmpty() && confirmed.test(inFlight.element().number())) {
+            Round round = inFlight.remove();
+            state.emit(new Effect.Readable(round.index(), round.tokens()));
         }
     }
 
     List<Long> all() {
         List<Long> all = new ArrayList<>();
-        underWay.forEach(round -> all.addAll(round.tokens()));
-        all.addAll(gathering);
+        inFlight.forEach(round -> all.addAll(round.tokens()));
+        all.addAll(nextRound);
         return all;
     }
 }

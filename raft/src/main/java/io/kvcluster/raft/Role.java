@@ -4,17 +4,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A replica's behavior in the current term. Methods that can change the role return the next one. */
-sealed interface Role permits Follower, Candidate, Leading {
+sealed interface Role permits Follower, Candidate, Leader {
     /** The leader, if known. */
     @Nullable String leader();
 
     Role tick();
 
     /** Handles a message of the current term. */
-    Role received(String from, Message message);
+    Role receive(String from, Message message);
 
     /** A client is waiting for a leader. */
-    default Role wanted() {
+    default Role campaignNow() {
         return this;
     }
 
@@ -29,15 +29,15 @@ sealed interface Role permits Follower, Candidate, Leading {
     }
 
     /** A replica with an older log requested a pre-vote. It cannot win, so this replica should campaign soon. */
-    default void laggardAsks() {}
+    default void onStalePreVote() {}
 
     /** Entries after this index may still be needed by a responsive follower. */
-    default long neededAfter() {
+    default long minResponsiveMatchIndex() {
         return Long.MAX_VALUE;
     }
 
     /** The index up to which every member is known to hold the log durably. */
-    default long everywhere() {
+    default long minMatchIndex() {
         return 0;
     }
 
@@ -55,11 +55,11 @@ sealed interface Role permits Follower, Candidate, Leading {
     void linkLost(String peer);
 
     /** Called at the end of every step. */
-    default void settle() {}
+    default void finishStep() {}
 
     /** Called when the replica leaves this role. */
-    default void ends() {}
+    default void onExit() {}
 
     /** Whether the replica is in contact with a leader. If so, it rejects pre-votes. */
-    boolean isContent();
+    boolean hasLeaderContact();
 }

@@ -3,14 +3,14 @@ package io.kvcluster.raft;
 /**
  * A Raft term, ordered by ring epoch and then by election number.
  *
- * @param ring the ring epoch of the group's last membership change
+ * @param epoch the ring epoch of the group's last membership change
  * @param election the election number within that epoch; 0 before the first election
  */
-public record Term(long ring, long election) implements Comparable<Term> {
+public record Term(long epoch, long election) implements Comparable<Term> {
     public static final Term NONE = new Term(0, 0);
 
     Term next() {
-        return new Term(ring, election + 1);
+        return new Term(epoch, election + 1);
     }
 
     boolean isAfter(Term other) {
@@ -20,22 +20,22 @@ public record Term(long ring, long election) implements Comparable<Term> {
     /** Handwritten because every message compares terms, and the generated method is slow until the JIT compiles it. */
     @Override
     public boolean equals(Object other) {
-        return other instanceof Term that && election == that.election && ring == that.ring;
+        return other instanceof Term that && election == that.election && epoch == that.epoch;
     }
 
     @Override
     public int hashCode() {
-        return 31 * Long.hashCode(ring) + Long.hashCode(election);
+        return 31 * Long.hashCode(epoch) + Long.hashCode(election);
     }
 
     @Override
     public int compareTo(Term other) {
-        int byRing = Long.compare(ring, other.ring);
+        int byRing = Long.compare(epoch, other.epoch);
         return byRing != 0 ? byRing : Long.compare(election, other.election);
     }
 
     @Override
     public String toString() {
-        return ring + "." + election;
+        return epoch + "." + election;
     }
 }

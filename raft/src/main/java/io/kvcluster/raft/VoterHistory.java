@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param unknownUpTo it may have voted for any member in this term and earlier ones
  * @param lastVotes by candidate, the latest term in which it voted for that member under the ring of its latest vote
  */
-public record VoterHistory(long lossEpoch, @Nullable Place heldUpTo, Term unknownUpTo, Map<String, Term> lastVotes) {
+public record VoterHistory(
+        long lossEpoch, @Nullable LogPosition heldUpTo, Term unknownUpTo, Map<String, Term> lastVotes) {
     public static final VoterHistory EMPTY = new VoterHistory(0, null, Term.NONE, Map.of());
 
     public VoterHistory {
@@ -22,7 +23,7 @@ public record VoterHistory(long lossEpoch, @Nullable Place heldUpTo, Term unknow
 
     VoterHistory votedFor(String candidate, Term term) {
         Map<String, Term> votes = new TreeMap<>(lastVotes);
-        votes.values().removeIf(earlier -> earlier.ring() < term.ring());
+        votes.values().removeIf(earlier -> earlier.epoch() < term.epoch());
         votes.put(candidate, term);
         return new VoterHistory(lossEpoch, heldUpTo, unknownUpTo, votes);
     }

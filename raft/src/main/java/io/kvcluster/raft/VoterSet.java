@@ -8,15 +8,16 @@ import java.util.function.Predicate;
  * A set of voters and its quorum sizes.
  *
  * @param voters in ring order; the first is the preferred leader
- * @param copies the number of voters that must hold an entry to commit it
- * @param gone voters whose disks are permanently lost
+ * @param commitQuorum the number of voters that must hold an entry to commit it
+ * @param lost voters whose disks are permanently lost
  */
-public record VoterSet(List<String> voters, int copies, Set<String> gone) {
+public record VoterSet(List<String> voters, int commitQuorum, Set<String> lost) {
     public VoterSet {
         voters = List.copyOf(voters);
-        gone = Set.copyOf(gone);
-        if (copies < 1 || copies > voters.size()) {
-            throw new IllegalArgumentException("the commit quorum is " + copies + ", but must be 1.." + voters.size());
+        lost = Set.copyOf(lost);
+        if (commitQuorum < 1 || commitQuorum > voters.size()) {
+            throw new IllegalArgumentException(
+                    "the commit quorum is " + commitQuorum + ", but must be 1.." + voters.size());
         }
     }
 
@@ -26,7 +27,7 @@ public record VoterSet(List<String> voters, int copies, Set<String> gone) {
     }
 
     boolean commits(Predicate<String> holds) {
-        return hasAtLeast(copies, holds);
+        return hasAtLeast(commitQuorum, holds);
     }
 
     boolean elects(Predicate<String> votes) {
@@ -34,8 +35,8 @@ public record VoterSet(List<String> voters, int copies, Set<String> gone) {
     }
 
     /** Whether the chosen voters intersect every commit quorum. */
-    boolean meetsEachCommit(Predicate<String> chosen) {
-        return hasAtLeast(voters.size() - copies + 1, chosen);
+    boolean intersectsEveryCommitQuorum(Predicate<String> chosen) {
+        return hasAtLeast(voters.size() - commitQuorum + 1, chosen);
     }
 
     /** Whether the chosen voters include every voter whose disk is not lost. */
@@ -52,7 +53,7 @@ public record VoterSet(List<String> voters, int copies, Set<String> gone) {
 
     /** An election quorum must intersect every majority and every commit quorum. */
     private int votesNeeded() {
-        return Math.max(voters.size() / 2 + 1, voters.size() - copies + 1);
+        return Math.max(voters.size() / 2 + 1, voters.size() - commitQuorum + 1);
     }
 
     /** Lost voters lower the requirement to all remaining voters, but never further. */
@@ -60,7 +61,7 @@ public record VoterSet(List<String> voters, int copies, Set<String> gone) {
         int left = 0;
         int found = 0;
         for (String voter : voters) {
-            if (gone.isEmpty() || !gone.contains(voter)) {
+            if (lost.isEmpty() || !lost.contains(voter)) {
                 left++;
                 found += chosen.test(voter) ? 1 : 0;
             }

@@ -14,9 +14,9 @@ class ProgressTest {
     private final Progress progress = new Progress(101, 0);
 
     private void sendAll(long now) {
-        progress.again(1);
+        progress.probeFrom(1);
         progress.sent(
-                new Message.Append(TERM, Place.START, Collections.nCopies(100, new Entry(TERM, 1)), 0, 0, 0, 0),
+                new Message.Append(TERM, LogPosition.START, Collections.nCopies(100, new Entry(TERM, 1)), 0, 0, 0, 0),
                 100,
                 now);
     }
@@ -37,30 +37,33 @@ class ProgressTest {
         for (int wait = PATIENCE; wait <= 4 * PATIENCE; wait *= 2) {
             sendAll(now);
             progress.retry(PATIENCE, now + wait);
-            assertThat(progress.next()).as("still waited for").isEqualTo(101);
+            assertThat(progress.nextIndex()).as("still waited for").isEqualTo(101);
             now += wait + 1;
             progress.retry(PATIENCE, now);
-            assertThat(progress.next()).as("to be sent again").isEqualTo(1);
+            assertThat(progress.nextIndex()).as("to be sent again").isEqualTo(1);
         }
         sendAll(now);
         progress.appended(100);
-        Message.Append more =
-                new Message.Append(TERM, new Place(100, TERM), Collections.nCopies(10, new Entry(TERM, 1)), 0, 0, 0, 0);
+        Message.Append more = new Message.Append(
+                TERM, new LogPosition(100, TERM), Collections.nCopies(10, new Entry(TERM, 1)), 0, 0, 0, 0);
         progress.sent(more, 10, now);
         progress.retry(PATIENCE, now + PATIENCE + 1);
-        assertThat(progress.next()).as("after an answer as soon as at first").isEqualTo(101);
+        assertThat(progress.nextIndex())
+                .as("after an answer as soon as at first")
+                .isEqualTo(101);
     }
 
     /** A new leader knows of no entry that a member has. If it began with the first of all, the member would get a copy of all records. */
     @Test
     void noAnswerSaysNothingAboutWhatAMemberLacks() {
-        Message.Append first = new Message.Append(TERM, new Place(100, TERM), List.of(new Entry(TERM, 0)), 0, 0, 0, 0);
+        Message.Append first =
+                new Message.Append(TERM, new LogPosition(100, TERM), List.of(new Entry(TERM, 0)), 0, 0, 0, 0);
         progress.sent(first, 0, 0);
         progress.retry(PATIENCE, PATIENCE + 1);
-        assertThat(progress.next()).isEqualTo(101);
+        assertThat(progress.nextIndex()).isEqualTo(101);
         progress.sent(first, 0, PATIENCE + 1);
         progress.linkLost();
-        assertThat(progress.next()).isEqualTo(101);
+        assertThat(progress.nextIndex()).isEqualTo(101);
     }
 
     @Test
@@ -73,9 +76,9 @@ class ProgressTest {
         }
         sendAll(now);
         progress.linkLost();
-        assertThat(progress.next()).isEqualTo(1);
+        assertThat(progress.nextIndex()).isEqualTo(1);
         sendAll(now);
         progress.retry(PATIENCE, now + PATIENCE + 1);
-        assertThat(progress.next()).as("as soon as at first").isEqualTo(1);
+        assertThat(progress.nextIndex()).as("as soon as at first").isEqualTo(1);
     }
 }

@@ -50,7 +50,7 @@ final class RaftSimulation {
 
     private final Map<String, SimReplica> replicas = new TreeMap<>();
     private final Set<String> cut = new HashSet<>();
-    private Members members;
+    private RaftMembers members;
     /** A leader of the present ring has committed an entry: the next ring may come. */
     private boolean carried;
 
@@ -61,7 +61,7 @@ final class RaftSimulation {
     private boolean recovered;
 
     private final Map<Term, String> leaders = new HashMap<>();
-    private final Map<Place, Long> entries = new HashMap<>();
+    private final Map<LogPosition, Long> entries = new HashMap<>();
     private final TreeMap<Long, SimDisk.Kept> committed = new TreeMap<>();
     private final Map<Long, Long> readFloors = new HashMap<>();
     private @Nullable String violation;
@@ -89,7 +89,7 @@ final class RaftSimulation {
             names.add("r" + i);
         }
         int copies = random.nextInt(3) > 0 ? voters / 2 + 1 : 1 + random.nextInt(voters);
-        this.members = new Members(1, new VoterSet(names, copies, Set.of()));
+        this.members = new RaftMembers(1, new VoterSet(names, copies, Set.of()));
         for (int i = 0; i < voters + 2; i++) {
             replicas.put("r" + i, new SimReplica(this, "r" + i, members));
         }
@@ -137,9 +137,9 @@ final class RaftSimulation {
     }
 
     private boolean isBlockedByLoss() {
-        Predicate<String> complete = name -> replicas.get(name).disk.replica.whole();
+        Predicate<String> complete = name -> replicas.get(name).disk.replica.complete();
         return replicas.values().stream().allMatch(replica -> replica.raft == null || replica.raft.leader() == null)
-                && !members.sets().stream().allMatch(set -> set.meetsEachCommit(complete));
+                && !members.sets().stream().allMatch(set -> set.intersectsEveryCommitQuorum(complete));
     }
 
     /** Only what a replica still holds is expected afterwards. */
@@ -151,7 +151,7 @@ final class RaftSimulation {
                         .noneMatch(voter -> replicas.get(voter)
                                 .disk
                                 .holds(each.getKey(), each.getValue().entry().term())));
-        members = new Members(members.epoch() + 1, members.sets(), members.learners(), members.epoch() + 1);
+        members = new RaftMembers(members.epoch() + 1, members.sets(), members.learners(), members.epoch() + 1);
         for (String learner :
                 members.learners()) { // as the host does: it may have committed entries that no voter has any more
             replicas.get(learner).crash();
@@ -266,10 +266,10 @@ final class RaftSimulation {
                 }
             }
             case 12, 13, 14 -> island(replica, millis);
-            case 8 -> replica.happens(new Event.Transfer(any().name));
+            case 8 -> replica.happens(new Event.TransferLeadership(any().name));
             case 9 ->
-                replica.happens(new Event.Dropped(
-                        replica.applied() - random.nextInt(5), Event.Lacking.values()[random.nextInt(3)]));
+                replica.happens(new Event.Compact(
+                        replica.applied() - random.nextInt(5), Event.LeftBehind.values()[random.nextInt(3)]));
             default -> changeMembers();
         }
     }
@@ -291,8 +291,8 @@ final class RaftSimulation {
     private boolean mayLoseRecords(SimReplica replica) {
         return replica.isMember()
                 && members.sets().size() == 1
-                && members.sets().getFirst().copies() > 1
-                && replicas.values().stream().allMatch(each -> each.disk.replica.whole());
+                && members.sets().getFirst().commitQuorum() > 1
+                && replicas.values().stream().allMatch(each -> each.disk.replica.complete());
     }
 
     private void cut(String from, String to, int millis) {
@@ -327,16 +327,16 @@ final class RaftSimulation {
         long epoch = members.epoch() + 1;
         VoterSet present = members.sets().getLast();
         if (members.sets().size() == 2) {
-            members = new Members(epoch, present);
+            members = new RaftMembers(epoch, present);
         } else if (!members.learners().isEmpty()) {
-            members = new Members(epoch, List.of(present, wanted(present)), Set.of());
+            members = new RaftMembers(epoch, List.of(present, wanted(present)), Set.of());
         } else {
             Set<String> join = new HashSet<>(wanted(present).voters());
             join.removeAll(present.voters());
-            members = new Members(epoch, List.of(present), join);
+            members = new RaftMembers(epoch, List.of(present), join);
         }
         carried = false;
-        Members next = members;
+        RaftMembers next = members;
         replicas.values().forEach(replica -> after(random.nextInt(1_500), () -> replica.adopt(next)));
     }
 
@@ -348,7 +348,7 @@ final class RaftSimulation {
                 .filter(name -> !present.voters().contains(name))
                 .findFirst()
                 .ifPresent(voters::add);
-        return new VoterSet(voters, Math.min(present.copies(), voters.size()), Set.of());
+        return new VoterSet(voters, Math.min(present.commitQuorum(), voters.size()), Set.of());
     }
 
     // --- disks and links
@@ -393,8 +393,8 @@ final class RaftSimulation {
                                 .subList(0, random.nextInt(append.entries().size() + 1)),
                         append.commit(),
                         append.round(),
-                        append.everywhere(),
-                        append.heals())
+                        append.minMatchIndex(),
+                        append.restoredGeneration())
                 : message;
     }
 
@@ -422,7 +422,7 @@ final class RaftSimulation {
     }
 
     /** Entries of one index and term are one entry. */
-    void appends(SimReplica replica, Place place, long id) {
+    void appends(SimReplica replica, LogPosition place, long id) {
         Long other = entries.putIfAbsent(place, id);
         if (other != null && other != id) {
             violated(replica.name + " has record " + id + " at " + place + ", where another one has " + other);
@@ -439,7 +439,7 @@ final class RaftSimulation {
         }
         SimDisk.Kept other = committed.putIfAbsent(index, kept);
         if (other == null) {
-            carried |= kept.entry().term().ring() == members.epoch();
+            carried |= kept.entry().term().epoch() == members.epoch();
             isDurable(replica, index, kept.entry().term());
             staysCommitted(replica, index, kept.entry().term());
         } else if (other.id() != kept.id()) {
@@ -450,7 +450,7 @@ final class RaftSimulation {
     private void isDurable(SimReplica replica, long index, Term term) {
         boolean held = replica.members.sets().stream()
                 .allMatch(set -> set.commits(name -> replicas.get(name).held(index, term)));
-        if (!held && !recordsWereLost && replica.members.epoch() == term.ring()) {
+        if (!held && !recordsWereLost && replica.members.epoch() == term.epoch()) {
             violated("entry " + index + " of term " + term + " is committed, and too few disks have it");
         }
     }

@@ -16,9 +16,9 @@ final class SimDisk {
 
     @Nullable String vote;
 
-    Message.Replica replica = Message.Replica.SOUND;
+    Message.ReplicaState replica = Message.ReplicaState.INITIAL;
     VoterHistory history = VoterHistory.EMPTY;
-    Place start = Place.START;
+    LogPosition start = LogPosition.START;
     long applied;
 
     void write(Effect.Persist write, List<Long> ids, long appliedThen) {
@@ -26,8 +26,8 @@ final class SimDisk {
         vote = write.vote();
         replica = write.replica();
         history = write.history();
-        if (write.cutFrom() > 0) {
-            log.tailMap(write.cutFrom(), true).clear();
+        if (write.truncateFrom() > 0) {
+            log.tailMap(write.truncateFrom(), true).clear();
         }
         for (int i = 0; i < ids.size(); i++) {
             log.put(write.first() + i, new Kept(write.entries().get(i), ids.get(i)));
@@ -37,37 +37,38 @@ final class SimDisk {
         applied = Math.max(applied, appliedThen);
     }
 
-    Stored stored() {
+    PersistentState stored() {
         List<Entry> entries = new ArrayList<>();
         log.values().forEach(kept -> entries.add(kept.entry()));
-        return new Stored(term, vote, replica, history, start, entries, Math.max(start.index(), applied));
+        return new PersistentState(term, vote, replica, history, start, entries, Math.max(start.index(), applied));
     }
 
     /** Everything is gone but that it is gone. */
     void loseRecords(long epoch) {
         log.clear();
-        start = Place.START;
+        start = LogPosition.START;
         applied = 0;
         vote = null;
-        term = new Term(term.ring(), term.election() + (1 << 20));
-        replica = new Message.Replica(replica.life() + 1, false);
+        term = new Term(term.epoch(), term.election() + (1 << 20));
+        replica = new Message.ReplicaState(replica.generation() + 1, false);
         history = new VoterHistory(epoch, null, term, Map.of());
     }
 
     /** An entry is damaged: it and all later ones are gone, but the position of the last one is known. */
     void loseEntriesFrom(long index, long epoch) {
-        Place before = history.heldUpTo();
-        Place held = replica.whole() || (before != null && last().isUpToDateWith(before)) ? last() : before;
+        LogPosition before = history.heldUpTo();
+        LogPosition held = replica.complete() || (before != null && last().isUpToDateWith(before)) ? last() : before;
         history = new VoterHistory(epoch, held, history.unknownUpTo(), history.lastVotes());
-        replica = new Message.Replica(replica.life() + 1, false);
+        replica = new Message.ReplicaState(replica.generation() + 1, false);
         log.tailMap(index, true).clear();
         applied = Math.min(applied, index - 1);
     }
 
-    Place last() {
+    LogPosition last() {
         return log.isEmpty()
                 ? start
-                : new Place(log.lastKey(), log.lastEntry().getValue().entry().term());
+                : new LogPosition(
+                        log.lastKey(), log.lastEntry().getValue().entry().term());
     }
 
     boolean holds(long index, Term ofEntry) {

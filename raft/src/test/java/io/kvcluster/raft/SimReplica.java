@@ -26,7 +26,7 @@ final class SimReplica {
     private final RaftSimulation world;
     SimDisk disk = new SimDisk();
     /** Adopted durably. */
-    Members members;
+    RaftMembers members;
 
     @Nullable Raft raft;
 
@@ -39,7 +39,7 @@ final class SimReplica {
     private long applied;
     private long diskIsFreeAt;
 
-    SimReplica(RaftSimulation world, String name, Members members) {
+    SimReplica(RaftSimulation world, String name, RaftMembers members) {
         this.world = world;
         this.name = name;
         this.members = members;
@@ -120,7 +120,7 @@ final class SimReplica {
         return step.event() instanceof Event.Persisted;
     }
 
-    void adopt(Members next) {
+    void adopt(RaftMembers next) {
         if (next.epoch() <= members.epoch()) {
             return;
         }
@@ -131,7 +131,7 @@ final class SimReplica {
         } else if (raft == null) {
             boot();
         } else {
-            happens(new Event.Changed(next));
+            happens(new Event.MembershipChanged(next));
         }
     }
 
@@ -156,9 +156,9 @@ final class SimReplica {
             happens(new Event.Read(token));
             return;
         }
-        questions.put(token, new Question(core.term(), core.commit(), new TreeSet<>(confirmers)));
+        questions.put(token, new Question(core.term(), core.commitIndex(), new TreeSet<>(confirmers)));
         for (String peer : List.copyOf(new TreeSet<>(confirmers))) {
-            world.send(this, peer, new Message.Confirm(core.term(), -token, 0), List.of());
+            world.send(this, peer, new Message.ConfirmLeader(core.term(), -token, 0), List.of());
             int mine = life;
             world.after(75, () -> {
                 if (mine == life) {
@@ -174,7 +174,7 @@ final class SimReplica {
         if (question == null) {
             return;
         }
-        if (!core.isFollowedBy(peer, question.term(), yes.replica().life())) {
+        if (!core.isFollowedBy(peer, question.term(), yes.replica().generation())) {
             doubts(token, peer);
         } else if (question.missing().remove(peer) && question.missing().isEmpty()) {
             questions.remove(token);
@@ -184,7 +184,7 @@ final class SimReplica {
 
     private void doubts(long token, String peer) {
         if (questions.remove(token) != null) {
-            happens(new Event.Silent(peer));
+            happens(new Event.ConfirmFailed(peer));
             happens(new Event.Read(token));
         }
     }
@@ -195,7 +195,7 @@ final class SimReplica {
 
     /** @param ids the records of the entries from {@code first} on that come with the event */
     void step(Event event, long first, List<Long> ids) {
-        if (event instanceof Event.Received(String from, Message.Confirm question)
+        if (event instanceof Event.Received(String from, Message.ConfirmLeader question)
                 && (hostAnswers(from, question) || question.round() < 0)) {
             return;
         }
@@ -225,16 +225,16 @@ final class SimReplica {
     }
 
     /** On a thread of its own, which goes on while the replica stands still. */
-    private boolean hostAnswers(String from, Message.Confirm question) {
-        Raft.Followed followed = raft == null ? null : raft.followed();
+    private boolean hostAnswers(String from, Message.ConfirmLeader question) {
+        Raft.FollowedLeader followed = raft == null ? null : raft.followed();
         if (followed == null
                 || !followed.leader().equals(from)
                 || !followed.term().equals(question.term())
                 || world.random.nextBoolean()) {
             return false;
         }
-        Message yes =
-                new Message.Appended(question.term(), 0, question.round(), new Message.Replica(followed.life(), true));
+        Message yes = new Message.Appended(
+                question.term(), 0, question.round(), new Message.ReplicaState(followed.generation(), true));
         world.send(this, from, yes, List.of());
         return true;
     }
@@ -251,9 +251,9 @@ final class SimReplica {
             }
             case Effect.Readable(long index, List<Long> tokens) ->
                 tokens.forEach(token -> world.mayRead(this, token, index));
-            case Effect.Copy(String from, Place upTo) -> copy(from, upTo);
-            case Effect.Leader(String peer, Term term) -> world.leads(this, peer, term);
-            case Effect.Lost _, Effect.Refused _ -> {}
+            case Effect.StartStateTransfer(String from, LogPosition upTo) -> copy(from, upTo);
+            case Effect.LeaderChanged(String peer, Term term) -> world.leads(this, peer, term);
+            case Effect.ReadsFailed _, Effect.Refused _ -> {}
         }
     }
 
@@ -269,8 +269,8 @@ final class SimReplica {
 
     private void persist(Effect.Persist persist, long first, List<Long> ids) {
         List<Long> written = new ArrayList<>();
-        if (persist.cutFrom() > 0) {
-            log.tailMap(persist.cutFrom(), true).clear();
+        if (persist.truncateFrom() > 0) {
+            log.tailMap(persist.truncateFrom(), true).clear();
         }
         for (int i = 0; i < persist.entries().size(); i++) {
             long index = persist.first() + i;
@@ -278,7 +278,7 @@ final class SimReplica {
             long id = entry.bytes() == 0 ? 0 : ids.get((int) (index - first));
             written.add(id);
             log.put(index, new SimDisk.Kept(entry, id));
-            world.appends(this, new Place(index, entry.term()), id);
+            world.appends(this, new LogPosition(index, entry.term()), id);
         }
         Write write = new Write(persist, written);
         long appliedNow = Math.min(applied, persist.first() - 1); // later it may be of another log
@@ -304,13 +304,13 @@ final class SimReplica {
     }
 
     /** Records of another replica that has applied as much. */
-    private void copy(String from, Place upTo) {
+    private void copy(String from, LogPosition upTo) {
         int mine = life;
         world.after(20 + world.random.nextInt(300), () -> {
             if (mine == life && raft != null) {
                 if (world.replica(from).applied >= upTo.index()) {
                     applied = Math.max(applied, upTo.index());
-                    happens(new Event.Copied(upTo));
+                    happens(new Event.StateTransferred(upTo));
                 } else {
                     copy(from, upTo);
                 }
@@ -320,7 +320,7 @@ final class SimReplica {
 
     /** The disk has the entry, or had it until a later ring took the replica out. */
     boolean held(long index, Term ofEntry) {
-        return disk.holds(index, ofEntry) || (!isMember() && members.epoch() > ofEntry.ring());
+        return disk.holds(index, ofEntry) || (!isMember() && members.epoch() > ofEntry.epoch());
     }
 
     long applied() {

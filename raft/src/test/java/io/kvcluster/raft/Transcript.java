@@ -26,7 +26,7 @@ final class Transcript {
     private final Map<String, SimDisk> disks = new TreeMap<>();
     private final Map<String, ArrayDeque<Effect.Persist>> writes = new TreeMap<>();
     private final ArrayDeque<Letter> letters = new ArrayDeque<>();
-    private Members members = new Members(1, VoterSet.of("a", "b", "c"));
+    private RaftMembers members = new RaftMembers(1, VoterSet.of("a", "b", "c"));
 
     private Transcript(Set<Rule> broken) {
         this.broken = broken;
@@ -61,7 +61,7 @@ final class Transcript {
     }
 
     private void begin(VoterSet voters) {
-        members = new Members(1, voters);
+        members = new RaftMembers(1, voters);
         for (String name : voters.voters()) {
             disks.put(name, new SimDisk());
             start(name);
@@ -89,9 +89,9 @@ final class Transcript {
                         new Event.Propose(
                                 Arrays.stream(words).map(Integer::valueOf).toList()));
             case "reads" -> step(name, new Event.Read(Long.parseLong(words[0])));
-            case "needs-a-leader" -> step(name, new Event.Wanted());
-            case "hears-nothing-of" -> step(name, new Event.Silent(words[0]));
-            case "hands-over-to" -> step(name, new Event.Transfer(words[0]));
+            case "needs-a-leader" -> step(name, new Event.Campaign());
+            case "hears-nothing-of" -> step(name, new Event.ConfirmFailed(words[0]));
+            case "hands-over-to" -> step(name, new Event.TransferLeadership(words[0]));
             case "loses-link-to" -> step(name, new Event.LinkLost(words[0]));
             case "crashes" -> {
                 replicas.remove(name);
@@ -126,13 +126,13 @@ final class Transcript {
             case Effect.Commit(long upTo) -> say(name, "applies up to " + upTo);
             case Effect.Readable(long index, List<Long> tokens) ->
                 say(name, "lets " + tokens + " read what is applied up to " + index);
-            case Effect.Lost(List<Long> tokens) -> say(name, "cannot confirm " + tokens);
-            case Effect.Refused(Effect.Refused.Why why) -> say(name, "refuses: " + why);
-            case Effect.Copy(String from, Place upTo) -> {
+            case Effect.ReadsFailed(List<Long> tokens) -> say(name, "cannot confirm " + tokens);
+            case Effect.Refused(Effect.Refused.Cause why) -> say(name, "refuses: " + why);
+            case Effect.StartStateTransfer(String from, LogPosition upTo) -> {
                 say(name, "needs the records of " + from + " up to " + upTo);
-                step(name, new Event.Copied(upTo));
+                step(name, new Event.StateTransferred(upTo));
             }
-            case Effect.Leader(String leader, Term term) ->
+            case Effect.LeaderChanged(String leader, Term term) ->
                 say(
                         name,
                         leader == null ? "knows no leader in term " + term : "follows " + leader + " in term " + term);
@@ -146,8 +146,8 @@ final class Transcript {
     private static String text(Effect.Persist write) {
         return "#" + write.number() + " term " + write.term()
                 + (write.vote() == null ? "" : ", vote for " + write.vote())
-                + (write.replica().whole() ? "" : ", not whole")
-                + (write.cutFrom() == 0 ? "" : ", cut from " + write.cutFrom())
+                + (write.replica().complete() ? "" : ", not whole")
+                + (write.truncateFrom() == 0 ? "" : ", cut from " + write.truncateFrom())
                 + (write.entries().isEmpty() ? "" : ", entries from " + write.first() + ": " + text(write.entries()));
     }
 
@@ -157,33 +157,33 @@ final class Transcript {
 
     private static String text(Message message) {
         return switch (message) {
-            case Message.PreVote(Term term, Place last) ->
+            case Message.PreVote(Term term, LogPosition last) ->
                 "would you vote for me in " + term + "? My log ends at " + last;
-            case Message.PreVoteAnswer(Term term, boolean granted, Evidence _) ->
+            case Message.PreVoteResponse(Term term, boolean granted, Evidence _) ->
                 (granted ? "I would in " : "I would not in ") + term;
-            case Message.Vote(Term term, Place last) -> "vote for me in " + term + ". My log ends at " + last;
-            case Message.VoteAnswer(Term term, boolean granted, Evidence _) ->
+            case Message.Vote(Term term, LogPosition last) -> "vote for me in " + term + ". My log ends at " + last;
+            case Message.VoteResponse(Term term, boolean granted, Evidence _) ->
                 (granted ? "my vote in " : "no vote in ") + term;
             case Message.Append append ->
                 "after " + append.previous()
                         + (append.entries().isEmpty() ? " nothing" : ": " + text(append.entries())) + "; committed "
                         + append.commit() + (append.round() == 0 ? "" : ", round " + append.round())
-                        + (append.heals() == 0 ? "" : ", you are whole again");
+                        + (append.restoredGeneration() == 0 ? "" : ", you are whole again");
             case Message.Appended appended ->
                 "I have up to " + appended.match()
                         + (appended.round() == 0 ? "" : ", round " + appended.round())
-                        + (appended.replica().whole() ? "" : ", not whole");
+                        + (appended.replica().complete() ? "" : ", not whole");
             case Message.Rejected rejected ->
-                "I lack " + rejected.at() + "; "
-                        + (rejected.there().equals(Place.START)
+                "I lack " + rejected.previousIndex() + "; "
+                        + (rejected.conflict().equals(LogPosition.START)
                                 ? "my log ends at " + rejected.last()
-                                : "there I have a term that begins at " + rejected.there())
-                        + (rejected.replica().whole() ? "" : ", not whole");
-            case Message.Confirm(Term term, long round, long _) ->
+                                : "there I have a term that begins at " + rejected.conflict())
+                        + (rejected.replica().complete() ? "" : ", not whole");
+            case Message.ConfirmLeader(Term term, long round, long _) ->
                 "do you still follow me in " + term + "? That is round " + round;
-            case Message.Copy copy -> "take my records up to " + copy.upTo();
-            case Message.TakeOver _ -> "take over";
-            case Message.Outdated(Term term) -> "this is term " + term;
+            case Message.StateTransfer copy -> "take my records up to " + copy.upTo();
+            case Message.TimeoutNow _ -> "take over";
+            case Message.StaleTerm(Term term) -> "this is term " + term;
         };
     }
 
@@ -224,6 +224,6 @@ final class Transcript {
         replicas.forEach((name, raft) -> say(
                 name,
                 "term " + raft.term() + ", leader " + raft.leader() + ", log up to " + raft.last() + ", committed "
-                        + raft.commit()));
+                        + raft.commitIndex()));
     }
 }

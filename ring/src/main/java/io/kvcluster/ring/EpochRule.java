@@ -27,13 +27,13 @@ public final class EpochRule {
      * The histories diverge, which means that two operators wrote rings. The node rejects the candidate, reports
      * Degraded and counts a violation.
      */
-    public record Fork(String why) implements Verdict {}
+    public record Fork(String reason) implements Verdict {}
 
     /** The candidate belongs to another cluster. Data of different clusters is never mixed. */
-    public record OtherCluster(String why) implements Verdict {}
+    public record OtherCluster(String reason) implements Verdict {}
 
     /** The candidate is newer but violates an invariant between rings. The node rejects it and reports Degraded. */
-    public record Incompatible(String why) implements Verdict {}
+    public record Incompatible(String reason) implements Verdict {}
 
     /**
      * Evaluates a candidate ring.
@@ -41,16 +41,16 @@ public final class EpochRule {
      * @param current the node's ring, or null if it has none yet
      * @param storeClusterId the cluster ID in the data directory, or empty before the first ring
      */
-    public static Verdict judge(@Nullable Ring current, String storeClusterId, Ring candidate) {
+    public static Verdict evaluate(@Nullable Ring current, String storeClusterId, Ring candidate) {
         if (!storeClusterId.isEmpty() && !storeClusterId.equals(candidate.clusterId())) {
             return new OtherCluster("the ring belongs to cluster " + candidate.clusterId()
                     + ", but the data directory belongs to cluster " + storeClusterId);
         }
-        return current == null ? new Accept() : judge(current, candidate);
+        return current == null ? new Accept() : evaluate(current, candidate);
     }
 
     /** Evaluates a candidate for a node that already has a ring. */
-    public static Verdict judge(Ring current, Ring candidate) {
+    public static Verdict evaluate(Ring current, Ring candidate) {
         if (!current.clusterId().equals(candidate.clusterId())) {
             return new OtherCluster("the ring belongs to cluster " + candidate.clusterId()
                     + ", but the node belongs to cluster " + current.clusterId());

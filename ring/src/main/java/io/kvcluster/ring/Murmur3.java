@@ -19,22 +19,22 @@ final class Murmur3 {
     static long hash(byte[] key) {
         long h1 = 0;
         long h2 = 0;
-        int at = 0;
-        for (; at + BLOCK <= key.length; at += BLOCK) {
-            h1 = Long.rotateLeft(h1 ^ first((long) LONG.get(key, at)), 27) + h2;
+        int offset = 0;
+        for (; offset + BLOCK <= key.length; offset += BLOCK) {
+            h1 = Long.rotateLeft(h1 ^ mixK1((long) LONG.get(key, offset)), 27) + h2;
             h1 = h1 * 5 + 0x52dce729;
-            h2 = Long.rotateLeft(h2 ^ second((long) LONG.get(key, at + Long.BYTES)), 31) + h1;
+            h2 = Long.rotateLeft(h2 ^ mixK2((long) LONG.get(key, offset + Long.BYTES)), 31) + h1;
             h2 = h2 * 5 + 0x38495ab5;
         }
-        h1 ^= first(rest(key, at)) ^ key.length;
-        h2 ^= second(rest(key, at + Long.BYTES)) ^ key.length;
+        h1 ^= mixK1(tailWord(key, offset)) ^ key.length;
+        h2 ^= mixK2(tailWord(key, offset + Long.BYTES)) ^ key.length;
         h1 += h2;
         h2 += h1;
-        return mix(h1) + mix(h2);
+        return finalMix(h1) + finalMix(h2);
     }
 
     /** Reads up to eight trailing bytes as a little-endian word. */
-    private static long rest(byte[] key, int from) {
+    private static long tailWord(byte[] key, int from) {
         long word = 0;
         for (int i = Math.min(key.length, from + Long.BYTES) - 1; i >= from; i--) {
             word = word << Byte.SIZE | (key[i] & 0xff);
@@ -42,15 +42,15 @@ final class Murmur3 {
         return word;
     }
 
-    private static long first(long word) {
+    private static long mixK1(long word) {
         return Long.rotateLeft(word * C1, 31) * C2;
     }
 
-    private static long second(long word) {
+    private static long mixK2(long word) {
         return Long.rotateLeft(word * C2, 33) * C1;
     }
 
-    private static long mix(long word) {
+    private static long finalMix(long word) {
         long mixed = (word ^ (word >>> 33)) * 0xff51afd7ed558ccdL;
         mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
         return mixed ^ (mixed >>> 33);

@@ -20,36 +20,36 @@ public record QuorumNeeds(int barrier, int copy) {
      */
     public static QuorumNeeds of(int replicas, int read, int write) {
         int majority = replicas / 2 + 1;
-        QuorumNeeds quorum = plain(replicas, majority, majority);
+        QuorumNeeds quorum = forQuorums(replicas, majority, majority);
         if (read + write <= replicas) {
             return quorum;
         }
-        QuorumNeeds eventual = plain(replicas, read, write);
+        QuorumNeeds eventual = forQuorums(replicas, read, write);
         return new QuorumNeeds(Math.max(quorum.barrier, eventual.barrier), Math.max(quorum.copy, eventual.copy));
     }
 
     /**
      * Returns the requirements of a single-leader partition.
      *
-     * @param copies the write quorum
+     * @param writeQuorum the write quorum
      */
-    static QuorumNeeds ofGroup(int replicas, int copies) {
-        return of(replicas, votes(replicas, copies), copies);
+    static QuorumNeeds forSingleLeader(int replicas, int writeQuorum) {
+        return of(replicas, votes(replicas, writeQuorum), writeQuorum);
     }
 
     /**
      * Returns the election quorum for a given write quorum. Any two election quorums intersect, and each intersects
      * every write quorum.
      */
-    public static int votes(int replicas, int copies) {
-        return Math.max(replicas / 2 + 1, replicas - copies + 1);
+    public static int votes(int replicas, int writeQuorum) {
+        return Math.max(replicas / 2 + 1, replicas - writeQuorum + 1);
     }
 
     /**
      * Returns the number of replicas, including the leader, needed to serve reads and writes with a given write quorum.
      */
-    public static int underLeader(int replicas, int copies) {
-        return Math.max(copies, replicas - votes(replicas, copies) + 1);
+    public static int underLeader(int replicas, int writeQuorum) {
+        return Math.max(writeQuorum, replicas - votes(replicas, writeQuorum) + 1);
     }
 
     /**
@@ -62,7 +62,7 @@ public record QuorumNeeds(int barrier, int copy) {
         return Math.max(replicas / 2 + 1, Math.max(read, write));
     }
 
-    private static QuorumNeeds plain(int replicas, int read, int write) {
+    private static QuorumNeeds forQuorums(int replicas, int read, int write) {
         return new QuorumNeeds(Math.max(replicas - read, replicas - write) + 1, Math.max(read, replicas - write + 1));
     }
 }

@@ -24,10 +24,10 @@ public final class Ring {
 
     private final Map<String, Member> memberByStoreId;
     private final List<List<Member>> replicasByPartition;
-    private final List<Moving> movingByPartition;
+    private final List<MoveMembers> moveMembersByPartition;
 
     /** The member lists of a moving partition. All three equal the replica list if the partition is not moving. */
-    private record Moving(List<Member> target, List<Member> holders, List<Member> readers) {}
+    private record MoveMembers(List<Member> target, List<Member> holders, List<Member> readers) {}
 
     private Ring(RingTable table) {
         this.table = table;
@@ -39,22 +39,25 @@ public final class Ring {
             byIndex.put(member.getIndex(), member);
         }
         List<List<Member>> replicas = new ArrayList<>(table.getPartitionsCount());
-        List<Moving> moving = new ArrayList<>(table.getPartitionsCount());
+        List<MoveMembers> moving = new ArrayList<>(table.getPartitionsCount());
         for (Partition partition : table.getPartitionsList()) {
-            List<Member> now =
+            List<Member> current =
                     partition.getReplicasList().stream().map(byIndex::get).toList();
-            replicas.add(now);
-            moving.add(partition.hasMove() ? moving(partition.getMove(), now, byIndex) : new Moving(now, now, now));
+            replicas.add(current);
+            moving.add(
+                    partition.hasMove()
+                            ? moveMembers(partition.getMove(), current, byIndex)
+                            : new MoveMembers(current, current, current));
         }
         this.replicasByPartition = List.copyOf(replicas);
-        this.movingByPartition = List.copyOf(moving);
+        this.moveMembersByPartition = List.copyOf(moving);
     }
 
-    private static Moving moving(Move move, List<Member> now, Map<Integer, Member> byIndex) {
+    private static MoveMembers moveMembers(Move move, List<Member> current, Map<Integer, Member> byIndex) {
         List<Member> target = move.getReplicasList().stream().map(byIndex::get).toList();
-        Set<Member> holders = new LinkedHashSet<>(now);
+        Set<Member> holders = new LinkedHashSet<>(current);
         holders.addAll(target);
-        return new Moving(target, List.copyOf(holders), move.getPhase() == MovePhase.READ_NEW ? target : now);
+        return new MoveMembers(target, List.copyOf(holders), move.getPhase() == MovePhase.READ_NEW ? target : current);
     }
 
     /** Validates a ring table. */
@@ -114,12 +117,14 @@ public final class Ring {
     }
 
     /**
-     * Returns the suffix of a member's HLC timestamps, from 0 to {@link MemberIndexes#ENDINGS} - 1, or empty if the
+     * Returns the suffix of a member's HLC timestamps, from 0 to {@link MemberIndexes#TIMESTAMP_SUFFIXES} - 1, or empty if the
      * store is not a member.
      */
     public OptionalInt stampEnding(String storeId) {
         Member member = memberByStoreId.get(storeId);
-        return member == null ? OptionalInt.empty() : OptionalInt.of(member.getIndex() % MemberIndexes.ENDINGS);
+        return member == null
+                ? OptionalInt.empty()
+                : OptionalInt.of(member.getIndex() % MemberIndexes.TIMESTAMP_SUFFIXES);
     }
 
     /** Returns the partition count, a power of two from 8 to 1024. */
@@ -163,10 +168,10 @@ public final class Ring {
     }
 
     public boolean isReplica(int partition, String storeId) {
-        return names(replicasByPartition.get(partition), storeId);
+        return containsStore(replicasByPartition.get(partition), storeId);
     }
 
-    private static boolean names(List<Member> members, String storeId) {
+    private static boolean containsStore(List<Member> members, String storeId) {
         for (Member member : members) {
             if (member.getStoreId().equals(storeId)) {
                 return true;
@@ -194,12 +199,12 @@ public final class Ring {
 
     /** Returns the replicas after the move, primary first, or the current replicas if the partition is not moving. */
     public List<Member> target(int partition) {
-        return movingByPartition.get(partition).target();
+        return moveMembersByPartition.get(partition).target();
     }
 
     /** Returns the 1 to 14 distinct members that receive writes: the current replicas, then the joining ones. */
     public List<Member> holders(int partition) {
-        return movingByPartition.get(partition).holders();
+        return moveMembersByPartition.get(partition).holders();
     }
 
     /**
@@ -207,17 +212,17 @@ public final class Ring {
      * current replicas.
      */
     public List<Member> readers(int partition) {
-        return movingByPartition.get(partition).readers();
+        return moveMembersByPartition.get(partition).readers();
     }
 
     /** Returns whether the store receives the partition's writes, as a current or joining replica. */
     public boolean isHolder(int partition, String storeId) {
-        return names(holders(partition), storeId);
+        return containsStore(holders(partition), storeId);
     }
 
     /** Returns whether the store is among the partition's {@link #target} replicas. */
     public boolean isTarget(int partition, String storeId) {
-        return names(target(partition), storeId);
+        return containsStore(target(partition), storeId);
     }
 
     /** Returns whether the store is a target replica of a move but not a current replica. */
@@ -238,7 +243,7 @@ public final class Ring {
      * serves reads.
      */
     public boolean coordinates(int partition, String storeId) {
-        return isReplica(partition, storeId) || names(readers(partition), storeId);
+        return isReplica(partition, storeId) || containsStore(readers(partition), storeId);
     }
 
     /** Returns the epoch in which the move started, which identifies the move, or 0 if the partition is not moving. */
@@ -259,14 +264,14 @@ public final class Ring {
     /** Returns the quorum requirements of the current replicas. */
     public QuorumNeeds needs(int partition) {
         return hasSingleLeader(partition)
-                ? QuorumNeeds.ofGroup(replicas(partition).size(), write(partition))
+                ? QuorumNeeds.forSingleLeader(replicas(partition).size(), write(partition))
                 : QuorumNeeds.of(replicas(partition).size(), read(partition), write(partition));
     }
 
     /** Returns the quorum requirements of the target replicas. */
     public QuorumNeeds targetNeeds(int partition) {
         return targetHasSingleLeader(partition)
-                ? QuorumNeeds.ofGroup(target(partition).size(), targetWrite(partition))
+                ? QuorumNeeds.forSingleLeader(target(partition).size(), targetWrite(partition))
                 : QuorumNeeds.of(target(partition).size(), targetRead(partition), targetWrite(partition));
     }
 

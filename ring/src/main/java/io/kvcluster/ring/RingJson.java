@@ -74,18 +74,18 @@ public final class RingJson {
     public static RingCheck read(String json) {
         // A string of n characters has at least n bytes, so oversized input is rejected before it is encoded.
         if (json.length() > MAX_BYTES || json.getBytes(UTF_8).length > MAX_BYTES) {
-            return refused("the ring JSON is larger than " + MAX_BYTES + " bytes");
+            return invalid("the ring JSON is larger than " + MAX_BYTES + " bytes");
         }
         RingTable.Builder table = RingTable.newBuilder();
         try {
             JsonFormat.parser().merge(json, table);
         } catch (InvalidProtocolBufferException e) {
-            return refused("cannot parse the ring JSON: " + e.getMessage());
+            return invalid("cannot parse the ring JSON: " + e.getMessage());
         }
         RingCheck check = Ring.of(table.build());
         String canonical = write(table.build());
         if (check instanceof RingCheck.Valid && !canonical.equals(json)) {
-            return refused("the ring JSON differs from the canonical form at line " + firstDifference(canonical, json)
+            return invalid("the ring JSON differs from the canonical form at line " + firstDifference(canonical, json)
                     + "; only the operator may write it");
         }
         return check;
@@ -102,7 +102,7 @@ public final class RingJson {
         return write(table).getBytes(UTF_8);
     }
 
-    private static RingCheck refused(String problem) {
+    private static RingCheck invalid(String problem) {
         return new RingCheck.Invalid(List.of(problem));
     }
 

@@ -67,7 +67,7 @@ final class RingRules {
     }
 
     private void checkHeader() {
-        refuseUnknownFields("ring", table);
+        rejectUnknownFields("ring", table);
         require(DNS_LABEL.matcher(table.getCluster()).matches(), "cluster", table.getCluster(), "must be a DNS label");
         require(
                 UUID.matcher(table.getClusterId()).matches(),
@@ -85,18 +85,18 @@ final class RingRules {
         } else {
             require(SHA256.matcher(previous).matches(), "previousHash", previous, "must be 64 lower-case hex digits");
         }
-        boolean led = table.getPartitionsList().stream()
+        boolean hasSingleLeader = table.getPartitionsList().stream()
                 .anyMatch(partition ->
                         partition.getSingleLeader() || partition.getMove().getSingleLeader());
         require(
-                table.getMode() == (led ? Mode.SINGLE_LEADER : Mode.LEADERLESS),
+                table.getMode() == (hasSingleLeader ? Mode.SINGLE_LEADER : Mode.LEADERLESS),
                 "mode",
                 table.getMode(),
-                led
+                hasSingleLeader
                         ? "must be SINGLE_LEADER, because a partition or its move has singleLeader set"
                         : "must be LEADERLESS");
         require(
-                !led || table.getDefaults().getConflictResolution().equals("LastWriterWins"),
+                !hasSingleLeader || table.getDefaults().getConflictResolution().equals("LastWriterWins"),
                 "defaults.conflictResolution",
                 table.getDefaults().getConflictResolution(),
                 "must be LastWriterWins with mode SINGLE_LEADER");
@@ -104,7 +104,7 @@ final class RingRules {
 
     private void checkDefaults() {
         Defaults defaults = table.getDefaults();
-        refuseUnknownFields("defaults", defaults);
+        rejectUnknownFields("defaults", defaults);
         require(
                 CONSISTENCIES.contains(defaults.getConsistency()),
                 "defaults.consistency",
@@ -146,11 +146,11 @@ final class RingRules {
 
     private void checkDelay(ReplicationDelay delay) {
         String field = "defaults.replicationDelay";
-        refuseUnknownFields(field, delay);
+        rejectUnknownFields(field, delay);
         checkBounds(field, delay.getMinMillis(), delay.getMaxMillis());
-        for (int i = 0; i < delay.getMembersCount() && !full(); i++) {
+        for (int i = 0; i < delay.getMembersCount() && !hasMaxProblems(); i++) {
             MemberDelay member = delay.getMembers(i);
-            refuseUnknownFields(field + ".members[" + i + "]", member);
+            rejectUnknownFields(field + ".members[" + i + "]", member);
             checkBounds(field + ".members[" + i + "]", member.getMinMillis(), member.getMaxMillis());
         }
     }
@@ -170,7 +170,7 @@ final class RingRules {
         Map<String, Integer> positionByName = new HashMap<>();
         Map<String, Integer> positionByAddress = new HashMap<>();
         long last = -1;
-        for (int i = 0; i < count && !full(); i++) {
+        for (int i = 0; i < count && !hasMaxProblems(); i++) {
             Member member = table.getMembers(i);
             String field = "members[" + i + "]";
             checkMember(field, member);
@@ -181,7 +181,7 @@ final class RingRules {
                     index,
                     "must be greater than the previous index (" + last + ") and below 2^31");
             last = index;
-            refuseTwin(positionByStoreId, i, "storeId", member.getStoreId());
+            requireUnique(positionByStoreId, i, "storeId", member.getStoreId());
             require(
                     table.getNextMemberIndex() == 0 || index < Integer.toUnsignedLong(table.getNextMemberIndex()),
                     field + ".index",
@@ -189,14 +189,14 @@ final class RingRules {
                     "must be below nextMemberIndex (" + Integer.toUnsignedString(table.getNextMemberIndex()) + ")");
             // A replaced member's pod may already be running again under the same name with a new store.
             if (member.getState() != MemberState.REPLACED) {
-                refuseTwin(positionByName, i, "name", member.getName());
-                refuseTwin(positionByAddress, i, "address", member.getAddress());
+                requireUnique(positionByName, i, "name", member.getName());
+                requireUnique(positionByAddress, i, "address", member.getAddress());
             }
         }
     }
 
     private void checkMember(String field, Member member) {
-        refuseUnknownFields(field, member);
+        rejectUnknownFields(field, member);
         require(
                 DNS_LABEL.matcher(member.getName()).matches(),
                 field + ".name",
@@ -241,13 +241,13 @@ final class RingRules {
                 "must be absent unless state is REPLACED");
     }
 
-    private void refuseTwin(Map<String, Integer> seen, int position, String what, String value) {
-        Integer twin = seen.putIfAbsent(value, position);
+    private void requireUnique(Map<String, Integer> seen, int position, String fieldName, String value) {
+        Integer firstPosition = seen.putIfAbsent(value, position);
         require(
-                twin == null,
-                "members[" + position + "]." + what,
+                firstPosition == null,
+                "members[" + position + "]." + fieldName,
                 value,
-                "must be unique, and members[" + twin + "] has the same value");
+                "must be unique, and members[" + firstPosition + "] has the same value");
     }
 
     private void checkPartitions() {
@@ -259,13 +259,13 @@ final class RingRules {
                 "must be a power of two in " + Partitioner.MIN_PARTITIONS + ".." + Partitioner.MAX_PARTITIONS);
         Set<Integer> members = new HashSet<>();
         table.getMembersList().forEach(member -> members.add(member.getIndex()));
-        for (int p = 0; p < count && !full(); p++) {
+        for (int p = 0; p < count && !hasMaxProblems(); p++) {
             checkPartition("partitions[" + p + "]", table.getPartitions(p), members);
         }
     }
 
     private void checkPartition(String field, Partition partition, Set<Integer> members) {
-        refuseUnknownFields(field, partition);
+        rejectUnknownFields(field, partition);
         checkReplicas(field, partition.getReplicasList(), partition.getRead(), partition.getWrite(), members);
         require(
                 partition.getChangedEpoch() >= 1
@@ -303,34 +303,34 @@ final class RingRules {
 
     private void checkMove(String field, Partition partition, Set<Integer> members) {
         Move move = partition.getMove();
-        String moving = field + ".move";
-        refuseUnknownFields(moving, move);
-        checkReplicas(moving, move.getReplicasList(), move.getRead(), move.getWrite(), members);
+        String moveField = field + ".move";
+        rejectUnknownFields(moveField, move);
+        checkReplicas(moveField, move.getReplicasList(), move.getRead(), move.getWrite(), members);
         boolean sameMembers = new HashSet<>(move.getReplicasList()).equals(new HashSet<>(partition.getReplicasList()));
         require(
                 !sameMembers
                         || move.getRead() != partition.getRead()
                         || move.getWrite() != partition.getWrite()
                         || move.getSingleLeader() != partition.getSingleLeader(),
-                moving + ".replicas",
+                moveField + ".replicas",
                 move.getReplicasList(),
                 "must differ from " + field + ".replicas unless the quorums or singleLeader change");
         require(
                 move.getPhase() == MovePhase.COPY
                         || move.getPhase() == MovePhase.READ_NEW
                         || move.getPhase() == MovePhase.BACK,
-                moving + ".phase",
+                moveField + ".phase",
                 move.getPhase() == MovePhase.UNRECOGNIZED ? move.getPhaseValue() : move.getPhase(),
                 "must be COPY, READ_NEW or BACK");
-        long began = move.getCopyEpoch();
+        long copyEpoch = move.getCopyEpoch();
         long changed = partition.getChangedEpoch();
-        boolean first = move.getPhase() == MovePhase.COPY;
+        boolean isCopyPhase = move.getPhase() == MovePhase.COPY;
         require(
-                began >= 1 && (first ? began == changed : Long.compareUnsigned(began, changed) < 0),
-                moving + ".copyEpoch",
-                Long.toUnsignedString(began),
-                (first ? "must be changedEpoch (" : "must be before changedEpoch (") + Long.toUnsignedString(changed)
-                        + ") in phase " + move.getPhase());
+                copyEpoch >= 1 && (isCopyPhase ? copyEpoch == changed : Long.compareUnsigned(copyEpoch, changed) < 0),
+                moveField + ".copyEpoch",
+                Long.toUnsignedString(copyEpoch),
+                (isCopyPhase ? "must be changedEpoch (" : "must be before changedEpoch (")
+                        + Long.toUnsignedString(changed) + ") in phase " + move.getPhase());
     }
 
     private void requireQuorum(String field, int quorum, int factor) {
@@ -343,14 +343,14 @@ final class RingRules {
 
     private void checkRecovery() {
         Recovery recovery = table.getRecovery();
-        refuseUnknownFields("recovery", recovery);
+        rejectUnknownFields("recovery", recovery);
         require(
                 recovery.getEpoch() >= 2 && recovery.getEpoch() <= table.getEpoch(),
                 "recovery.epoch",
                 Long.toUnsignedString(recovery.getEpoch()),
                 "must be in 2..epoch (" + Long.toUnsignedString(table.getEpoch()) + ")");
         String previous = "";
-        for (int i = 0; i < recovery.getExcludedStoresCount() && !full(); i++) {
+        for (int i = 0; i < recovery.getExcludedStoresCount() && !hasMaxProblems(); i++) {
             String store = recovery.getExcludedStores(i);
             String field = "recovery.excludedStores[" + i + "]";
             require(STORE_ID.matcher(store).matches(), field, store, "must be 16 lower-case hex digits");
@@ -358,7 +358,7 @@ final class RingRules {
             previous = store;
         }
         Set<String> excluded = new HashSet<>(recovery.getExcludedStoresList());
-        for (int i = 0; i < table.getMembersCount() && !full(); i++) {
+        for (int i = 0; i < table.getMembersCount() && !hasMaxProblems(); i++) {
             Member member = table.getMembers(i);
             require(
                     member.getDiskGone() || !excluded.contains(member.getStoreId()),
@@ -366,7 +366,7 @@ final class RingRules {
                     false,
                     "must be true, because a forced recovery excluded store " + member.getStoreId());
         }
-        for (int p = 0; p < table.getPartitionsCount() && !full(); p++) {
+        for (int p = 0; p < table.getPartitionsCount() && !hasMaxProblems(); p++) {
             long changed = table.getPartitions(p).getChangedEpoch();
             require(
                     changed >= recovery.getEpoch(),
@@ -393,7 +393,7 @@ final class RingRules {
     }
 
     /** A release must not act on a ring with fields that it does not know, and could not compute that ring's hash. */
-    private void refuseUnknownFields(String field, Message message) {
+    private void rejectUnknownFields(String field, Message message) {
         require(
                 message.getUnknownFields().asMap().isEmpty(),
                 field,
@@ -405,16 +405,16 @@ final class RingRules {
     }
 
     private void require(boolean holds, String field, @Nullable Object value, String rule) {
-        if (!holds && !full()) {
-            problems.add(field + " is " + shown(String.valueOf(value)) + ", but " + rule);
+        if (!holds && !hasMaxProblems()) {
+            problems.add(field + " is " + abbreviate(String.valueOf(value)) + ", but " + rule);
         }
     }
 
-    private boolean full() {
+    private boolean hasMaxProblems() {
         return problems.size() >= MAX_PROBLEMS;
     }
 
-    private static String shown(String value) {
+    private static String abbreviate(String value) {
         String shortened = value.length() <= 80 ? value : value.substring(0, 77) + "...";
         return shortened.isEmpty() ? "empty" : shortened;
     }

@@ -13,40 +13,40 @@ class EpochRuleTest {
 
     @Test
     void aNodeWithoutARingAcceptsAnyOfItsCluster() {
-        assertThat(EpochRule.judge(null, "", second)).isEqualTo(new EpochRule.Accept());
-        assertThat(EpochRule.judge(null, Rings.CLUSTER_ID, second)).isEqualTo(new EpochRule.Accept());
+        assertThat(EpochRule.evaluate(null, "", second)).isEqualTo(new EpochRule.Accept());
+        assertThat(EpochRule.evaluate(null, Rings.CLUSTER_ID, second)).isEqualTo(new EpochRule.Accept());
     }
 
     @Test
     void aDataDirectoryOfAnotherClusterRefusesEvenItsFirstRing() {
-        assertThat(EpochRule.judge(null, OTHER_ID, first)).isInstanceOf(EpochRule.OtherCluster.class);
-        assertThat(EpochRule.judge(first, OTHER_ID, second)).isInstanceOf(EpochRule.OtherCluster.class);
+        assertThat(EpochRule.evaluate(null, OTHER_ID, first)).isInstanceOf(EpochRule.OtherCluster.class);
+        assertThat(EpochRule.evaluate(first, OTHER_ID, second)).isInstanceOf(EpochRule.OtherCluster.class);
     }
 
     @Test
     void aNewerRingIsAcceptedAlsoWhenOthersWereMissed() {
-        assertThat(EpochRule.judge(first, Rings.CLUSTER_ID, second)).isEqualTo(new EpochRule.Accept());
-        assertThat(EpochRule.judge(first, after(second, 3, table -> {}))).isEqualTo(new EpochRule.Accept());
+        assertThat(EpochRule.evaluate(first, Rings.CLUSTER_ID, second)).isEqualTo(new EpochRule.Accept());
+        assertThat(EpochRule.evaluate(first, after(second, 3, table -> {}))).isEqualTo(new EpochRule.Accept());
     }
 
     @Test
     void theSameRingAgainChangesNothing() {
-        assertThat(EpochRule.judge(second, second)).isEqualTo(new EpochRule.Same());
+        assertThat(EpochRule.evaluate(second, second)).isEqualTo(new EpochRule.Same());
     }
 
     @Test
     void anOlderRingIsRefusedAndNamesTheNewerEpoch() {
-        assertThat(EpochRule.judge(second, first)).isEqualTo(new EpochRule.Older(2));
+        assertThat(EpochRule.evaluate(second, first)).isEqualTo(new EpochRule.Older(2));
     }
 
     @Test
     void twoRingsOfOneEpochAreAFork() {
         Ring twin = after(first, 2, table -> table.getMembersBuilder(0).setIncarnation(7));
 
-        assertThat(EpochRule.judge(second, twin))
+        assertThat(EpochRule.evaluate(second, twin))
                 .isInstanceOfSatisfying(
                         EpochRule.Fork.class,
-                        fork -> assertThat(fork.why())
+                        fork -> assertThat(fork.reason())
                                 .isEqualTo("conflicting rings for epoch 2: " + second.hash() + " on this node, "
                                         + twin.hash() + " offered"));
     }
@@ -55,13 +55,13 @@ class EpochRuleTest {
     void aRingThatFollowsAnotherTwinIsAForkToo() {
         Ring twin = after(first, 2, table -> table.getMembersBuilder(0).setIncarnation(7));
 
-        assertThat(EpochRule.judge(second, after(twin, 3, table -> {}))).isInstanceOf(EpochRule.Fork.class);
+        assertThat(EpochRule.evaluate(second, after(twin, 3, table -> {}))).isInstanceOf(EpochRule.Fork.class);
     }
 
     @Test
     void anotherClusterIdIsRefusedWhateverItsEpoch() {
         for (long epoch : new long[] {1, 2, 3}) {
-            assertThat(EpochRule.judge(second, after(first, epoch, table -> table.setClusterId(OTHER_ID))))
+            assertThat(EpochRule.evaluate(second, after(first, epoch, table -> table.setClusterId(OTHER_ID))))
                     .isInstanceOf(EpochRule.OtherCluster.class);
         }
     }
@@ -74,7 +74,7 @@ class EpochRuleTest {
             }
         });
 
-        assertThat(EpochRule.judge(first, more))
+        assertThat(EpochRule.evaluate(first, more))
                 .isEqualTo(
                         new EpochRule.Incompatible(
                                 "partitions changed from 8 to 16, but the partition count is fixed when the cluster is created"));
@@ -84,7 +84,7 @@ class EpochRuleTest {
     void anIndexIsNeverGivenToAnotherStore() {
         Ring reused = after(first, 2, table -> table.getMembersBuilder(1).setStoreId("00000000000000ff"));
 
-        assertThat(EpochRule.judge(first, reused))
+        assertThat(EpochRule.evaluate(first, reused))
                 .isEqualTo(new EpochRule.Incompatible("member index 1 changed from store 0000000000000002 to"
                         + " 00000000000000ff, but an index is never reused"));
     }
@@ -93,7 +93,7 @@ class EpochRuleTest {
     void aChangedEpochNeverGoesBack() {
         Ring later = after(first, 2, table -> table.getPartitionsBuilder(4).setChangedEpoch(2));
 
-        assertThat(EpochRule.judge(
+        assertThat(EpochRule.evaluate(
                         later,
                         after(later, 3, table -> table.getPartitionsBuilder(4).setChangedEpoch(1))))
                 .isEqualTo(new EpochRule.Incompatible("changedEpoch of partition 4 decreased from 2 to 1"));

@@ -45,7 +45,7 @@ class RecoveryRulesTest {
     @Test
     void aLaterRingKeepsTheRecordOrExtendsItByANewRecovery() {
         assertThat(judge(_ -> {})).isEqualTo(new EpochRule.Accept());
-        assertThat(EpochRule.judge(recovered, valid(ForcedRecovery.apply(recovered, Set.of("0000000000000001")))))
+        assertThat(EpochRule.evaluate(recovered, valid(ForcedRecovery.apply(recovered, Set.of("0000000000000001")))))
                 .isEqualTo(new EpochRule.Accept());
 
         assertThat(judge(RingTable.Builder::clearRecovery)).isInstanceOf(EpochRule.Incompatible.class);
@@ -60,7 +60,7 @@ class RecoveryRulesTest {
     }
 
     private EpochRule.Verdict judge(Consumer<RingTable.Builder> edit) {
-        return EpochRule.judge(recovered, valid(RingChange.next(recovered, edit)));
+        return EpochRule.evaluate(recovered, valid(RingChange.next(recovered, edit)));
     }
 
     private void assertRefused(Consumer<RingTable.Builder> edit, String problem) {

@@ -45,20 +45,20 @@ final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, Cluste
     }
 
     @Override
-    public void list(KeyLister.Question question, Consumer<KeyLister.Answer> done) {
+    public void list(KeyLister.Query question, Consumer<KeyLister.Result> done) {
         NodeCore core = recovered;
         if (core == null) {
-            done.accept(new KeyLister.Answer.Refused(STILL_STARTING));
+            done.accept(new KeyLister.Result.Refused(STILL_STARTING));
         } else {
             core.keys().list(question, done);
         }
     }
 
     @Override
-    public void find(KeyFinder.Question question, Consumer<KeyFinder.Answer> done) {
+    public void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
         NodeCore core = recovered;
         if (core == null) {
-            done.accept(new KeyFinder.Answer.Refused(STILL_STARTING));
+            done.accept(new KeyFinder.Result.Refused(STILL_STARTING));
         } else {
             core.finder().find(question, done);
         }

@@ -37,28 +37,28 @@ final class ExclusionGate implements CommandHandler, KeyLister, KeyFinder {
     }
 
     @Override
-    public void list(KeyLister.Question question, Consumer<KeyLister.Answer> done) {
+    public void list(KeyLister.Query question, Consumer<KeyLister.Result> done) {
         Outcome.NotApplied refusal = refusal();
         if (refusal == null) {
             coordination.keys().list(question, done);
         } else {
-            done.accept(new KeyLister.Answer.Refused(refusal));
+            done.accept(new KeyLister.Result.Refused(refusal));
         }
     }
 
     @Override
-    public void find(KeyFinder.Question question, Consumer<KeyFinder.Answer> done) {
+    public void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
         Outcome.NotApplied refusal = refusal();
         if (refusal == null) {
             coordination.finder().find(question, done);
         } else {
-            done.accept(new KeyFinder.Answer.Refused(refusal));
+            done.accept(new KeyFinder.Result.Refused(refusal));
         }
     }
 
     /** Retryable, because another node can serve the request. */
     private Outcome.@Nullable NotApplied refusal() {
-        String exclusion = keeper.exclusion();
+        String exclusion = keeper.exclusionReason();
         return exclusion == null
                 ? null
                 : new Outcome.NotApplied(Reason.NO_RING, true, "node " + name + ": " + exclusion);

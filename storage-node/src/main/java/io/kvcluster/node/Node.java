@@ -16,7 +16,7 @@ import io.kvcluster.node.rpc.MetricsView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
-import io.kvcluster.node.rpc.grpc.ClientServer;
+import io.kvcluster.node.rpc.grpc.GrpcApiServer;
 import io.kvcluster.node.rpc.http.HttpOrigins;
 import io.kvcluster.node.rpc.http.HttpServer;
 import io.kvcluster.node.seams.EventLoops;
@@ -29,8 +29,8 @@ import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.telemetry.ConsistencyViolation;
 import io.kvcluster.node.telemetry.NodeMetrics;
-import io.kvcluster.node.telemetry.OperationCounts;
-import io.kvcluster.node.telemetry.RepairCounts;
+import io.kvcluster.node.telemetry.OperationTelemetry;
+import io.kvcluster.node.telemetry.RepairTelemetry;
 import io.kvcluster.node.telemetry.Tracing;
 import io.kvcluster.proto.admin.NodeStatus.Phase;
 import io.kvcluster.ring.Ring;
@@ -56,16 +56,16 @@ import org.slf4j.LoggerFactory;
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final int RAFT_SHARE_OF_HEAP = 6;
-    private static final Duration MOUNTED_RING_EVERY = Duration.ofSeconds(5);
+    private static final Duration MOUNTED_RING_POLL = Duration.ofSeconds(5);
     private static final Duration CLOCK_POLL = Duration.ofMillis(50);
     private static final int STORE_CLOSE_SECONDS = 30;
-    private static final int HAND_OVER_SECONDS = 3;
+    private static final int LEADERSHIP_TRANSFER_SECONDS = 3;
 
     private final NodeConfig config;
     private final NodeHealth health;
     private final SystemEnvironment environment;
     private final HttpServer http;
-    private final ClientServer clients;
+    private final GrpcApiServer clients;
     private final GrpcTransport transport;
     private final NodeCore core;
 
@@ -108,19 +108,19 @@ final class Node {
         RpcLimits rpcLimits = RpcLimits.of(heap, EventLoops.directMemoryBytes());
         Tracing tracing = new Tracing(GlobalOpenTelemetry.get(), info.name());
         http = HttpServer.start(
-                at(config.httpPort(), config.leaderHttpPort()),
+                listenAddresses(config.httpPort(), config.leaderHttpPort()),
                 new RpcBackend(info, access, access, access, access, health::forClients, page, tracing.requests()),
                 environment.clock(),
                 rpcLimits,
                 new HttpOrigins(config.allowedOrigins()));
 
         // 2. store recovery, stored ring, peers and replicas
-        OperationCounts operations = new OperationCounts(metrics, tracing);
+        OperationTelemetry operations = new OperationTelemetry(metrics, tracing);
         EventLoops eventLoops = environment.network(config.loops());
         transport = new GrpcTransport(
                 new GrpcTransport.Config(config.bindAddress(), config.peerPort(), config.peerPort()), eventLoops);
         core = new NodeCore(
-                new NodeCore.World(
+                new NodeCore.Dependencies(
                         environment,
                         IndexFactory.mapDb(seams.files(), indexBytes / config.loops(), config.loops()),
                         seams.network(transport),
@@ -130,30 +130,30 @@ final class Node {
                         config.address(),
                         config.loops(),
                         StoreConfig.of(partitions, config.durability(), cacheBytes, config.loops())
-                                .on(environment.disk().totalBytes()),
-                        PeerConfig.suspecting(Duration.ofMillis(config.suspectAfterMillis())),
+                                .forDiskSize(environment.disk().totalBytes()),
+                        PeerConfig.withSuspectAfter(Duration.ofMillis(config.suspectAfterMillis())),
                         OperationSettings.DEFAULT,
                         RepairConfig.defaults(),
                         GroupSettings.DEFAULT
                                 .withMemory(heap / RAFT_SHARE_OF_HEAP)
                                 .withElectionTimeout(config.electionTimeoutMillis())),
-                NodeRules.DESIGNED,
+                NodeComponents.PRODUCTION,
                 new NodeCore.Listeners(
                         new StoreEvents(metrics),
                         operations,
                         operations,
-                        new RepairCounts(metrics.repair(), metrics.replication()),
+                        new RepairTelemetry(metrics.repair(), metrics.replication()),
                         GroupEvents.NONE,
-                        membership -> entered(membership, metrics)),
-                () -> health.now().ready());
+                        membership -> onMembershipChange(membership, metrics)),
+                () -> health.current().ready());
         LOG.info(
                 "event=recovered store={} {}",
                 core.store().identity(),
                 core.store().recovery());
         access.open(core);
         RepairService repairs = new RepairService(info.name(), core.store(), core.repair(), metrics.repair());
-        clients = ClientServer.start(
-                at(config.clientPort(), config.leaderGrpcPort()),
+        clients = GrpcApiServer.start(
+                listenAddresses(config.clientPort(), config.leaderGrpcPort()),
                 eventLoops,
                 new RpcBackend(
                         info,
@@ -169,19 +169,25 @@ final class Node {
                 rpcLimits);
 
         // 3. start serving peers and the operator
-        metrics.observe(new RoomGauges(core, health, repairs, operations, clients, http, environment.clock()));
+        metrics.registerGauges(
+                new ComponentGauges(core, health, repairs, operations, clients, http, environment.clock()));
         health.enter(Phase.WAITING_FOR_RING, "no ring yet");
         Optional<MountedRing> mounted = Optional.ofNullable(config.ringFile())
-                .map(file -> new MountedRing(() -> read(file), core.keeper(), core.ringLoop(), MOUNTED_RING_EVERY));
+                .map(file -> new MountedRing(() -> read(file), core.keeper(), core.ringLoop(), MOUNTED_RING_POLL));
         core.start(mounted.flatMap(MountedRing::read));
         NodeStatusReport status = new NodeStatusReport(
                 info,
                 environment.clock(),
                 startedMillis,
-                new NodeStatusReport.Rooms(
+                new NodeStatusReport.Components(
                         health, core.store(), core.keeper(), core.members(), core.peers(), repairs, core.moves()));
         transport.start(List.of(new NodeAdminService(
-                core.keeper(), core.addresses(), core.peerLoop(), status, core.moves()::progress, repairs::ask)));
+                core.keeper(),
+                core.addresses(),
+                core.peerLoop(),
+                status,
+                core.moves()::progress,
+                repairs::startRepair)));
         mounted.ifPresent(MountedRing::start);
         core.peerLoop().post(this::awaitClockComparison);
         LOG.info("event=started httpPort={} clientPort={} peerPort={}", http.port(), clients.port(), transport.port());
@@ -193,27 +199,27 @@ final class Node {
             health.clocksCompared();
             clients.healthChanged();
         } else {
-            core.peerLoop().after(CLOCK_POLL.toNanos(), this::awaitClockComparison);
+            core.peerLoop().schedule(CLOCK_POLL.toNanos(), this::awaitClockComparison);
         }
     }
 
-    private void entered(Membership membership, NodeMetrics metrics) {
-        if (health.now().phase() == Phase.DRAINING) {
+    private void onMembershipChange(Membership membership, NodeMetrics metrics) {
+        if (health.current().phase() == Phase.DRAINING) {
             return;
         }
         switch (membership) {
             case Membership.Waiting _ -> health.enter(Phase.WAITING_FOR_RING, "no ring yet");
             case Membership.Member _ -> health.enter(Phase.SERVING, "");
-            case Membership.NotNamed notNamed -> health.enter(Phase.WAITING_FOR_RING, notNamed.why());
+            case Membership.NotInRing notNamed -> health.enter(Phase.WAITING_FOR_RING, notNamed.reason());
             case Membership.Forked forked -> {
-                metrics.replication().violated(ConsistencyViolation.RING_FORK);
-                health.enter(Phase.SERVING, forked.why());
+                metrics.replication().recordViolation(ConsistencyViolation.RING_FORK);
+                health.enter(Phase.SERVING, forked.reason());
             }
         }
         LOG.info(
                 "event=membership phase={} message=\"{}\"",
-                health.now().phase(),
-                health.now().message());
+                health.current().phase(),
+                health.current().message());
         clients.healthChanged();
     }
 
@@ -232,7 +238,7 @@ final class Node {
         return new MetricsView.Page(page.contentType(), page.body());
     }
 
-    private ListenAddresses at(int port, int leaderPort) {
+    private ListenAddresses listenAddresses(int port, int leaderPort) {
         return new ListenAddresses(
                 new InetSocketAddress(config.bindAddress(), port),
                 leaderPort == 0
@@ -250,14 +256,14 @@ final class Node {
             boolean drained = clients.stop(grace);
             drained &= http.stop(grace);
             CountDownLatch handedOver = new CountDownLatch(1);
-            core.handOver(handedOver::countDown);
-            boolean led = handedOver.await(HAND_OVER_SECONDS, TimeUnit.SECONDS);
-            core.leave();
+            core.prepareShutdown(handedOver::countDown);
+            boolean transferred = handedOver.await(LEADERSHIP_TRANSFER_SECONDS, TimeUnit.SECONDS);
+            core.stopServing();
             transport.close();
             CountDownLatch closed = new CountDownLatch(1);
             core.close(closed::countDown);
             boolean clean = closed.await(STORE_CLOSE_SECONDS, TimeUnit.SECONDS);
-            LOG.info("event=stopped drained={} handedOver={} clean={}", drained, led, clean);
+            LOG.info("event=stopped drained={} handedOver={} clean={}", drained, transferred, clean);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -293,7 +299,7 @@ final class Node {
         public void partitionAvailable(int partition) {}
 
         @Override
-        public void groupDurable(int records, long nanos) {
+        public void onFsync(int records, long nanos) {
             metrics.log().synced(records, nanos);
         }
     }

@@ -11,7 +11,7 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.consensus.GroupEvents;
 import io.kvcluster.node.consensus.GroupSettings;
-import io.kvcluster.node.consensus.Groups;
+import io.kvcluster.node.consensus.RaftGroups;
 import io.kvcluster.node.coordinator.Coordination;
 import io.kvcluster.node.coordinator.MissedWrites;
 import io.kvcluster.node.coordinator.NodeHlc;
@@ -25,19 +25,19 @@ import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.membership.RingKeeper;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerConfig;
+import io.kvcluster.node.peer.PeerContext;
 import io.kvcluster.node.peer.PeerNetwork;
-import io.kvcluster.node.peer.PeerWiring;
 import io.kvcluster.node.peer.RequestTable;
-import io.kvcluster.node.peer.clock.MembersClock;
-import io.kvcluster.node.repair.GroupProgress;
-import io.kvcluster.node.repair.Repair;
+import io.kvcluster.node.peer.clock.CorrectedClock;
+import io.kvcluster.node.repair.RaftProgress;
 import io.kvcluster.node.repair.RepairConfig;
+import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
-import io.kvcluster.node.repair.RepairSetup;
+import io.kvcluster.node.repair.RepairManager;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReplicaEvents;
 import io.kvcluster.node.replica.Replicas;
-import io.kvcluster.node.replica.StoreFindings;
+import io.kvcluster.node.replica.StoreEventRouter;
 import io.kvcluster.node.resolver.Resolvers;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
@@ -73,13 +73,13 @@ public final class NodeCore {
      * @param peers the peer transport; the caller starts and closes it
      * @param resolvers custom conflict resolvers by name
      */
-    public record World(
+    public record Dependencies(
             Environment environment,
             IndexFactory indexes,
             Transport<PeerFrame> peers,
             Map<String, ConflictResolver> resolvers) {
         /** Without custom resolvers. */
-        public World(Environment environment, IndexFactory indexes, Transport<PeerFrame> peers) {
+        public Dependencies(Environment environment, IndexFactory indexes, Transport<PeerFrame> peers) {
             this(environment, indexes, peers, Map.of());
         }
     }
@@ -150,8 +150,8 @@ public final class NodeCore {
     private final List<PartitionReplica> replicas;
     private final Coordination coordination;
     private final ExclusionGate clients;
-    private final Repair repair;
-    private final Groups groups;
+    private final RepairManager repair;
+    private final RaftGroups groups;
     private final RequestTable requests;
 
     /**
@@ -160,17 +160,22 @@ public final class NodeCore {
      *
      * @param ready whether the node serves clients; reported to peers
      */
-    public NodeCore(World world, Settings settings, NodeRules rules, Listeners listeners, BooleanSupplier ready)
+    public NodeCore(
+            Dependencies world,
+            Settings settings,
+            NodeComponents components,
+            Listeners listeners,
+            BooleanSupplier ready)
             throws StoreException {
         this.listeners = listeners;
         this.environment = world.environment();
         this.settings = settings;
 
         // 1. The store. Its index may still be rebuilding when it opens.
-        loops = List.copyOf(environment.newCores(settings.loops(), Limits.LOOP_MAILBOX));
-        StoreFindings findings = new StoreFindings(settings.store().partitions(), listeners.store());
+        loops = List.copyOf(environment.newCoreLoops(settings.loops(), Limits.LOOP_MAILBOX));
+        StoreEventRouter findings = new StoreEventRouter(settings.store().partitions(), listeners.store());
         store = Store.open(settings.store(), environment, world.indexes(), loops.toArray(Loop[]::new), findings);
-        RecordStore records = rules.records(store);
+        RecordStore records = components.records(store);
 
         // 2. The ring and the peers.
         ringLoop = environment.newLoop("ring", SERVICE_MAILBOX);
@@ -178,26 +183,26 @@ public final class NodeCore {
         DataDirectory identity = new DataDirectory(store);
         self = localState(identity, ready);
         keeper = new RingKeeper(identity, environment.disk(), ringLoop);
-        MembersClock time = new MembersClock(environment.clock());
-        hlc = new NodeHlc(rules.time(time, environment.clock()), records.hlcFloor());
+        CorrectedClock time = new CorrectedClock(environment.clock());
+        hlc = new NodeHlc(components.time(time, environment.clock()), records.hlcFloor());
         peers = newPeers(world.peers(), time);
-        addresses = new AddressBook(self.storeId(), environment.disk(), ringLoop, peers::targets);
+        addresses = new AddressBook(self.storeId(), environment.disk(), ringLoop, peers::setTargets);
         members = new Members(self, keeper, peers::reports, addresses::ownAddress, environment.clock());
         NodeContext node = new NodeContext(self.storeId(), environment.clock(), keeper::current, loops, peers);
 
         // 3. The data plane. Raft and repair stop if a forced recovery excludes this store.
         policies = new RingPolicies(keeper::current);
-        replicas = newReplicas(records, findings, rules);
+        replicas = newReplicas(records, findings, components);
         NodeContext unlessExcluded = node.withRings(keeper::currentUnlessExcluded);
-        groups = newGroups(unlessExcluded, rules);
-        repair = rules.repair(repairSetup(unlessExcluded), listeners.repair());
-        coordination = rules.coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
+        groups = newGroups(unlessExcluded, components);
+        repair = components.repair(repairSetup(unlessExcluded), listeners.repair());
+        coordination = components.coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
         clients = new ExclusionGate(settings.name(), keeper, coordination);
 
         // 4. The handlers of peer requests.
         requests = new RequestTable(new RequestTable.Setup(node, replicas.size(), listeners.operations()::overloaded));
         coordination.serve(requests);
-        repair.serve(requests);
+        repair.registerHandlers(requests);
         groups.serve(requests);
     }
 
@@ -211,10 +216,10 @@ public final class NodeCore {
                 () -> store.space() != LogSpace.AVAILABLE);
     }
 
-    private PeerNetwork newPeers(Transport<PeerFrame> transport, MembersClock time) {
+    private PeerNetwork newPeers(Transport<PeerFrame> transport, CorrectedClock time) {
         return new PeerNetwork(
                 settings.peers(),
-                new PeerWiring(
+                new PeerContext(
                         self,
                         keeper,
                         hlc,
@@ -226,43 +231,44 @@ public final class NodeCore {
                         loops));
     }
 
-    private List<PartitionReplica> newReplicas(RecordStore records, StoreFindings findings, NodeRules rules) {
+    private List<PartitionReplica> newReplicas(
+            RecordStore records, StoreEventRouter findings, NodeComponents components) {
         Replicas.Shared shared = new Replicas.Shared(
-                rules.actor(store.identity()),
+                components.actor(store.identity()),
                 records,
                 findings,
-                rules.gate(keeper::current, self.storeId()),
+                components.gate(keeper::current, self.storeId()),
                 policies,
                 hlc::newClock,
                 hlc,
-                rules.ending(keeper::current, self.storeId()),
+                components.ending(keeper::current, self.storeId()),
                 listeners.replicas(),
-                rules.showsDurableOnly(),
-                rules::keeps);
+                components.showsDurableOnly(),
+                components::keeps);
         return Replicas.of(settings.store().partitions(), loops, shared);
     }
 
-    private Groups newGroups(NodeContext node, NodeRules rules) {
-        Groups.Setup setup = new Groups.Setup(
+    private RaftGroups newGroups(NodeContext node, NodeComponents components) {
+        RaftGroups.Setup setup = new RaftGroups.Setup(
                 node,
                 policies,
                 replicas,
-                new Groups.Storage(store.raftLog(), store::space, store::headroomBytes),
-                new Groups.Callbacks(this::copyWanted, this::fenced, this::requireRaftSupport),
+                new RaftGroups.Storage(store.raftLog(), store::space, store::headroomBytes),
+                new RaftGroups.Callbacks(this::startStateTransfer, this::resolveFence, this::requireRaftSupport),
                 () -> environment.newRandom("groups"),
-                rules.groups(settings.groups()));
-        return new Groups(setup, listeners.groups());
+                components.groups(settings.groups()));
+        return new RaftGroups(setup, listeners.groups());
     }
 
-    private RepairSetup repairSetup(NodeContext node) {
-        return new RepairSetup(
+    private RepairContext repairSetup(NodeContext node) {
+        return new RepairContext(
                 node,
                 replicas.stream().map(PartitionReplica::repair).toList(),
                 store.hints(),
                 store,
                 environment.newRandom("repair"),
                 settings.repair(),
-                self::publishGaveUpTo,
+                self::publishDrainedEpoch,
                 groupProgress(groups));
     }
 
@@ -282,25 +288,25 @@ public final class NodeCore {
     }
 
     private void requireRaftSupport() {
-        self.requireProtocol(PeerNetwork.GROUPS);
-        peers.judgeAgain();
+        self.requireProtocol(PeerNetwork.PROTOCOL_RAFT);
+        peers.enforceMinProtocol();
     }
 
-    private static GroupProgress groupProgress(Groups groups) {
-        return new GroupProgress() {
+    private static RaftProgress groupProgress(RaftGroups groups) {
+        return new RaftProgress() {
             @Override
             public boolean lacksEntriesBefore(int partition, long changedEpoch) {
                 return groups.lacksEntriesBefore(partition, changedEpoch);
             }
 
             @Override
-            public long applied(int partition) {
+            public long appliedIndex(int partition) {
                 return groups.applied(partition);
             }
 
             @Override
-            public void exchanged(int partition, long itsApplied) {
-                groups.exchanged(partition, itsApplied);
+            public void onStateTransferred(int partition, long itsApplied) {
+                groups.onRepairCompleted(partition, itsApplied);
             }
 
             @Override
@@ -311,24 +317,24 @@ public final class NodeCore {
     }
 
     /** State transfer uses anti-entropy repair to copy the records. */
-    private void copyWanted(int partition, String storeId) {
-        repair.bring(partition, storeId);
+    private void startStateTransfer(int partition, String storeId) {
+        repair.requestStateTransfer(partition, storeId);
     }
 
     /**
      * A strong read makes the leader complete the key's promotion, which resolves the fence. The result is discarded.
      */
-    private void fenced(int partition, Key key) {
+    private void resolveFence(int partition, Key key) {
         long deadline = environment.clock().nanos() + FENCE_NANOS;
         RequestContext request = new RequestContext(ConsistencyLevel.STRONG, deadline, "", false, null);
         handler().handle(new Command.Get(key, request), _ -> {});
     }
 
-    private static MissedWrites missedWrites(Repair repair) {
+    private static MissedWrites missedWrites(RepairManager repair) {
         return new MissedWrites() {
             @Override
             public void missed(int partition, Key key, byte[] record, long stamp, String storeId) {
-                repair.missed(partition, key, record, stamp, storeId);
+                repair.storeHint(partition, key, record, stamp, storeId);
             }
 
             @Override
@@ -355,7 +361,7 @@ public final class NodeCore {
     public void start(Optional<Ring> mounted) throws IOException {
         coordination.open();
         peers.start(requests);
-        keeper.listen(ringLoop, addresses::adopted);
+        keeper.listen(ringLoop, addresses::onRingAdopted);
         keeper.listenMembership(ringLoop, listeners.membership());
         addresses.open();
         keeper.open(mounted);
@@ -370,19 +376,19 @@ public final class NodeCore {
      *
      * @param done runs on completion or timeout
      */
-    public void handOver(Runnable done) {
-        groups.handOver(() -> peers.leave(done));
+    public void prepareShutdown(Runnable done) {
+        groups.transferLeadership(() -> peers.beginGracefulShutdown(done));
     }
 
     /** Refuses new client commands and closes the peer connections. Thread-safe. */
-    public void leave() {
+    public void stopServing() {
         coordination.close();
         groups.stop();
         repair.stop();
         peers.stop();
     }
 
-    /** Call after {@link #leave}. Flushes queued writes, then runs {@code done} on one of the store's threads. */
+    /** Call after {@link #stopServing}. Flushes queued writes, then runs {@code done} on one of the store's threads. */
     public void close(Runnable done) {
         store.close(done);
     }
@@ -404,7 +410,7 @@ public final class NodeCore {
         return replicas;
     }
 
-    public Repair repair() {
+    public RepairManager repair() {
         return repair;
     }
 
@@ -412,7 +418,7 @@ public final class NodeCore {
         return new MoveReport(store, keeper, repair, groups);
     }
 
-    public Groups groups() {
+    public RaftGroups groups() {
         return groups;
     }
 

@@ -10,7 +10,7 @@ final class NodeHealth implements HealthView {
     private volatile boolean clocksCompared;
 
     @Override
-    public Health now() {
+    public Health current() {
         return health;
     }
 

@@ -31,7 +31,7 @@ final class NodeSeams {
         if (faults == null) {
             return new NodeSeams(files, new SystemEnvironment(files), null);
         }
-        Experiment experiment = Experiment.watching(faults, SystemEnvironment.machineClock());
+        Experiment experiment = Experiment.watching(faults, SystemEnvironment.systemClock());
         return new NodeSeams(files, new SystemEnvironment(experiment.disk(files), experiment.clock()), experiment);
     }
 

@@ -35,7 +35,7 @@ final class ResolverJars {
             try {
                 // never closed: the classes are needed until the process exits
                 URLClassLoader classes = new URLClassLoader(
-                        jar.getFileName().toString(), new URL[] {jar.toUri().toURL()}, new Interface());
+                        jar.getFileName().toString(), new URL[] {jar.toUri().toURL()}, new ApiClassLoader());
                 for (ConflictResolver resolver : ServiceLoader.load(ConflictResolver.class, classes)) {
                     add(found, jar, resolver);
                 }
@@ -70,8 +70,8 @@ final class ResolverJars {
     }
 
     /** Exposes only the JDK and the resolver interface. */
-    private static final class Interface extends ClassLoader {
-        Interface() {
+    private static final class ApiClassLoader extends ClassLoader {
+        ApiClassLoader() {
             super(ClassLoader.getPlatformClassLoader());
         }
 

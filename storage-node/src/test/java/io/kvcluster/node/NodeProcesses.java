@@ -145,7 +145,7 @@ final class NodeProcesses implements AutoCloseable {
         }
         int copies = Math.min(3, nodes);
         int ofAWrite = Integer.getInteger(COPIES, copies / 2 + 1);
-        RingChange.Result made = RingChange.first(new RingChange.First(
+        RingChange.Result made = RingChange.first(new RingChange.InitialRing(
                 "bench",
                 "11111111-1111-4111-8111-111111111111",
                 members,
@@ -159,7 +159,7 @@ final class NodeProcesses implements AutoCloseable {
                         .setDurability("Fsync")
                         .build(),
                 Integer.getInteger(COPIES) != null));
-        push.setRing(((RingChange.Made) made).ring().table());
+        push.setRing(((RingChange.Created) made).ring().table());
         for (int node = 0; node < nodes; node++) {
             PushRingResponse response = admin(node).pushRing(push.build());
             if (response.getVerdict() != PushRingResponse.Verdict.ACCEPTED) {

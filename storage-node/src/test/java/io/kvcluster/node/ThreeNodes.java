@@ -72,7 +72,7 @@ final class ThreeNodes implements AutoCloseable {
                         "three-" + i + ".three-nodes.default.svc",
                         "zone-" + i))
                 .toList();
-        Ring ring = ((RingChange.Made) RingChange.first(new RingChange.First(
+        Ring ring = ((RingChange.Created) RingChange.first(new RingChange.InitialRing(
                         "three",
                         "11111111-1111-4111-8111-111111111111",
                         members,

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  */
 public final class Bench {
     /** The maximum number of samples in a timeline. The sampling interval is about one second, or more in long runs. */
-    public static final int MOST_MOMENTS = 240;
+    public static final int MAX_SAMPLES = 240;
 
     private static final int LOAD_ATTEMPTS = 100;
 
@@ -28,7 +28,7 @@ public final class Bench {
     private final OperationMix operations;
     private final LongAdder loaded = new LongAdder();
     private volatile Phase phase = Phase.LOAD;
-    private volatile long answeredBefore;
+    private volatile long succeededBeforePhase;
 
     public enum Phase {
         LOAD,
@@ -51,8 +51,8 @@ public final class Bench {
     }
 
     /** Returns the number of successful operations in the current phase. */
-    public long answered() {
-        return allAnswered() - answeredBefore;
+    public long succeeded() {
+        return totalSucceeded() - succeededBeforePhase;
     }
 
     /**
@@ -83,11 +83,11 @@ public final class Bench {
     }
 
     private BenchResult measure(Load load) throws InterruptedException {
-        Tally.Counts reads = new Tally.Counts();
-        Tally.Counts puts = new Tally.Counts();
-        List<Moment> timeline = new ArrayList<>();
-        operations.reads().take();
-        operations.puts().take();
+        LatencyRecorder.Counts reads = new LatencyRecorder.Counts();
+        LatencyRecorder.Counts puts = new LatencyRecorder.Counts();
+        List<TimelineSample> timeline = new ArrayList<>();
+        operations.reads().collect();
+        operations.puts().collect();
         enter(Phase.MEASURE);
         long cpuBefore = cpuNanos();
         long begin = System.nanoTime();
@@ -97,14 +97,14 @@ public final class Bench {
             long due = begin + plan.duration().toNanos() / intervals * i;
             TimeUnit.NANOSECONDS.sleep(Math.max(0, due - System.nanoTime()));
             long now = System.nanoTime();
-            Tally.Counts newReads = operations.reads().take();
-            Tally.Counts newPuts = operations.puts().take();
-            timeline.add(Moment.of((now - begin) / 1e9, (now - last) / 1e9, newReads, newPuts));
+            LatencyRecorder.Counts newReads = operations.reads().collect();
+            LatencyRecorder.Counts newPuts = operations.puts().collect();
+            timeline.add(TimelineSample.of((now - begin) / 1e9, (now - last) / 1e9, newReads, newPuts));
             reads.add(newReads);
             puts.add(newPuts);
             last = now;
         }
-        OptionalLong behind = load.behind();
+        OptionalLong behind = load.backlog();
         double seconds = (last - begin) / 1e9;
         double cpuMicros = (cpuNanos() - cpuBefore) / 1e3;
         long count = reads.nanos.getTotalCount() + puts.nanos.getTotalCount();
@@ -118,32 +118,32 @@ public final class Bench {
     }
 
     private static int intervals(Duration duration) {
-        return (int) Math.clamp(duration.toSeconds(), 1, MOST_MOMENTS);
+        return (int) Math.clamp(duration.toSeconds(), 1, MAX_SAMPLES);
     }
 
     private void enter(Phase next) {
-        answeredBefore = allAnswered();
+        succeededBeforePhase = totalSucceeded();
         phase = next;
     }
 
-    private long allAnswered() {
-        return operations.reads().answered() + operations.puts().answered();
+    private long totalSucceeded() {
+        return operations.reads().succeeded() + operations.puts().succeeded();
     }
 
     private void load() throws InterruptedException {
         int inFlight = Math.min(plan.pace().inFlight(), 100);
-        Semaphore room = new Semaphore(inFlight);
+        Semaphore permits = new Semaphore(inFlight);
         AtomicLong failed = new AtomicLong();
         SplittableRandom random = new SplittableRandom(plan.seed());
         for (int i = 0; i < plan.keys() && failed.get() == 0; i++) {
-            room.acquire();
+            permits.acquire();
             load(i, random.split(), LOAD_ATTEMPTS).thenAccept(done -> {
                 (done ? loaded : new LongAdder()).increment();
                 failed.addAndGet(done ? 0 : 1);
-                room.release();
+                permits.release();
             });
         }
-        room.acquire(inFlight);
+        permits.acquire(inFlight);
         if (failed.get() > 0) {
             throw new IllegalStateException("failed to load the keys: a put failed " + LOAD_ATTEMPTS + " times");
         }

@@ -41,7 +41,7 @@ public record BenchPlan(
     }
 
     /** Returns a copy for a later run on the same keys, without loading and with another warm-up time. */
-    public BenchPlan after(Duration newWarmUp) {
+    public BenchPlan followUp(Duration newWarmUp) {
         return new BenchPlan(
                 request, pace, readPercent, distribution, keys, valueBytes, false, newWarmUp, duration, seed);
     }

@@ -8,16 +8,16 @@ import java.util.OptionalLong;
  *
  * @param seconds the measured duration
  * @param clientCpuMicrosPerOperation the CPU time of this process per successful operation
- * @param timeline at most {@link Bench#MOST_MOMENTS} samples in chronological order
- * @param behind in an open loop, the number of operations that were due but incomplete at the end
+ * @param timeline at most {@link Bench#MAX_SAMPLES} samples in chronological order
+ * @param backlog in an open loop, the number of operations that were due but incomplete at the end
  */
 public record BenchResult(
         double seconds,
         Latencies reads,
         Latencies puts,
         double clientCpuMicrosPerOperation,
-        List<Moment> timeline,
-        OptionalLong behind) {
+        List<TimelineSample> timeline,
+        OptionalLong backlog) {
     public BenchResult {
         timeline = List.copyOf(timeline);
     }

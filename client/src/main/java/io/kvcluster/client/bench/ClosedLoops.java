@@ -28,19 +28,19 @@ final class ClosedLoops implements Load {
     public void start() {
         for (int i = 0; i < inFlight; i++) {
             running.register();
-            go(new SplittableRandom(seed + i));
+            runLoop(new SplittableRandom(seed + i));
         }
     }
 
     /** Iterates instead of recursing while operations complete synchronously, as client-side rejections do. */
-    private void go(RandomGenerator random) {
+    private void runLoop(RandomGenerator random) {
         while (!stopped) {
             long begin = System.nanoTime();
             CompletableFuture<? extends Outcome> operation = operations.next(random);
             if (!operation.isDone()) {
                 operation.thenAccept(outcome -> {
                     operations.count(outcome, System.nanoTime() - begin);
-                    go(random);
+                    runLoop(random);
                 });
                 return;
             }
@@ -50,7 +50,7 @@ final class ClosedLoops implements Load {
     }
 
     @Override
-    public OptionalLong behind() {
+    public OptionalLong backlog() {
         return OptionalLong.empty();
     }
 

@@ -36,7 +36,7 @@ public record Latencies(
         curve = List.copyOf(curve);
     }
 
-    static Latencies of(Tally.Counts counts, double seconds) {
+    static Latencies of(LatencyRecorder.Counts counts, double seconds) {
         Histogram nanos = counts.nanos;
         long count = nanos.getTotalCount();
         return new Latencies(

@@ -14,7 +14,7 @@ interface Load {
     void start();
 
     /** Returns the number of operations that are due but incomplete, or empty for a closed loop. */
-    OptionalLong behind();
+    OptionalLong backlog();
 
     /** Stops starting operations and waits for those in flight. */
     void stop() throws InterruptedException;

@@ -13,13 +13,13 @@ import java.util.concurrent.locks.LockSupport;
  * omission. At the in-flight limit, the next operation waits but keeps its due time.
  */
 final class OpenLoop implements Load {
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private final OperationMix operations;
     private final Pace.Open pace;
     private final long seed;
-    private final Semaphore room;
-    private final LongAdder ended = new LongAdder();
+    private final Semaphore permits;
+    private final LongAdder completed = new LongAdder();
     private final Thread thread;
     private volatile long begin;
     private volatile boolean stopped;
@@ -28,7 +28,7 @@ final class OpenLoop implements Load {
         this.operations = operations;
         this.pace = pace;
         this.seed = seed;
-        this.room = new Semaphore(pace.inFlight());
+        this.permits = new Semaphore(pace.inFlight());
         this.thread = Thread.ofPlatform().daemon().name("kv-bench-rate").unstarted(this::run);
     }
 
@@ -43,11 +43,11 @@ final class OpenLoop implements Load {
         double interval = TimeUnit.SECONDS.toNanos(1) / pace.perSecond();
         for (long i = 0; !stopped; i++) {
             long due = begin + (long) (i * interval);
-            if (waitFor(due) && enter()) {
+            if (waitFor(due) && acquirePermit()) {
                 operations.next(random).thenAccept(outcome -> {
                     operations.count(outcome, System.nanoTime() - due);
-                    ended.increment();
-                    room.release();
+                    completed.increment();
+                    permits.release();
                 });
             }
         }
@@ -55,14 +55,14 @@ final class OpenLoop implements Load {
 
     private boolean waitFor(long due) {
         for (long left = due - System.nanoTime(); left > 0 && !stopped; left = due - System.nanoTime()) {
-            LockSupport.parkNanos(Math.min(left, TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS)));
+            LockSupport.parkNanos(Math.min(left, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)));
         }
         return !stopped;
     }
 
-    private boolean enter() {
+    private boolean acquirePermit() {
         try {
-            while (!room.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (!permits.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                 if (stopped) {
                     return false;
                 }
@@ -75,15 +75,15 @@ final class OpenLoop implements Load {
     }
 
     @Override
-    public OptionalLong behind() {
+    public OptionalLong backlog() {
         double due = (System.nanoTime() - begin) / 1e9 * pace.perSecond();
-        return OptionalLong.of(Math.max(0, (long) due - ended.sum()));
+        return OptionalLong.of(Math.max(0, (long) due - completed.sum()));
     }
 
     @Override
     public void stop() throws InterruptedException {
         stopped = true;
         thread.join();
-        room.acquire(pace.inFlight());
+        permits.acquire(pace.inFlight());
     }
 }

@@ -17,8 +17,8 @@ final class OperationMix {
     private final BenchPlan plan;
     private final KeyDistribution.Chooser chooser;
     private final ByteString bytes;
-    private final Tally reads = new Tally();
-    private final Tally puts = new Tally();
+    private final LatencyRecorder reads = new LatencyRecorder();
+    private final LatencyRecorder puts = new LatencyRecorder();
 
     OperationMix(KvClient client, BenchPlan plan) {
         this.client = client;
@@ -29,11 +29,11 @@ final class OperationMix {
         this.bytes = ByteString.copyFrom(random);
     }
 
-    Tally reads() {
+    LatencyRecorder reads() {
         return reads;
     }
 
-    Tally puts() {
+    LatencyRecorder puts() {
         return puts;
     }
 
@@ -49,10 +49,10 @@ final class OperationMix {
 
     void count(Outcome outcome, long nanos) {
         switch (outcome) {
-            case GetOutcome.Found _ -> reads.done(nanos);
+            case GetOutcome.Found _ -> reads.success(nanos);
             case GetOutcome.NotFound _ -> reads.notFound(nanos);
             case GetOutcome.Failed failed -> reads.error(failed.reason());
-            case WriteOutcome.Applied _ -> puts.done(nanos);
+            case WriteOutcome.Applied _ -> puts.success(nanos);
             case WriteOutcome.NotApplied refused -> puts.error(refused.reason());
             case WriteOutcome.Unknown lost -> puts.error("UNKNOWN_" + lost.reason());
         }

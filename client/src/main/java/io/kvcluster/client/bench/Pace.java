@@ -3,7 +3,7 @@ package io.kvcluster.client.bench;
 /** Determines when operations start. */
 public sealed interface Pace {
     /** The upper limit of operations in flight in any benchmark. */
-    int MOST_IN_FLIGHT = 10_000;
+    int MAX_IN_FLIGHT = 10_000;
 
     /** Returns the maximum number of operations in flight. */
     int inFlight();
@@ -11,7 +11,7 @@ public sealed interface Pace {
     /** A closed loop: a new operation starts whenever one completes. Measures maximum throughput. */
     record Closed(int inFlight) implements Pace {
         public Closed {
-            BenchPlan.check("concurrency", inFlight, 1, MOST_IN_FLIGHT);
+            BenchPlan.check("concurrency", inFlight, 1, MAX_IN_FLIGHT);
         }
     }
 
@@ -30,7 +30,7 @@ public sealed interface Pace {
 
         @Override
         public int inFlight() {
-            return MOST_IN_FLIGHT;
+            return MAX_IN_FLIGHT;
         }
     }
 }

@@ -12,16 +12,16 @@ import java.util.List;
  */
 public record Sweep(List<Level> levels, List<Integer> reads, List<Pace> paces, Duration settle) {
     /** A larger sweep would take hours and produce unreadable plots. */
-    public static final int MOST_RUNS = 64;
+    public static final int MAX_RUNS = 64;
 
     public Sweep {
         levels = List.copyOf(levels);
         reads = List.copyOf(reads);
         paces = List.copyOf(paces);
         long runs = (long) levels.size() * reads.size() * paces.size();
-        if (runs > MOST_RUNS) {
+        if (runs > MAX_RUNS) {
             throw new IllegalArgumentException(
-                    "the sweep has " + runs + " runs, but must have at most " + MOST_RUNS + ": specify fewer values");
+                    "the sweep has " + runs + " runs, but must have at most " + MAX_RUNS + ": specify fewer values");
         }
     }
 
@@ -32,7 +32,7 @@ public record Sweep(List<Level> levels, List<Integer> reads, List<Pace> paces, D
             for (int percent : reads) {
                 for (Pace pace : paces) {
                     BenchPlan plan = base.with(level, percent, pace);
-                    plans.add(plans.isEmpty() ? plan : plan.after(settle));
+                    plans.add(plans.isEmpty() ? plan : plan.followUp(settle));
                 }
             }
         }

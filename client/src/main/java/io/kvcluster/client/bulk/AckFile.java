@@ -28,7 +28,7 @@ public record AckFile(Map<ByteString, Expected> keys) {
      * The tolerated clock skew between this machine and a node. A key that disappears this close to its expiry is not
      * reported as lost.
      */
-    private static final long CLOCKS_APART_MILLIS = 5000;
+    private static final long MAX_CLOCK_SKEW_MILLIS = 5000;
 
     public static final AckFile NONE = new AckFile(Map.of());
 
@@ -38,27 +38,27 @@ public record AckFile(Map<ByteString, Expected> keys) {
      * @param sha256 the hex SHA-256 of the last acknowledged value
      * @param ttlMillis the TTL of that value, or 0 for none
      * @param expires the latest expiry time in epoch milliseconds, or 0 for never
-     * @param possible the hashes of writes with an unknown outcome, which may have been applied later
+     * @param unknownHashes the hashes of writes with an unknown outcome, which may have been applied later
      */
-    public record Expected(long version, String sha256, long ttlMillis, long expires, Set<String> possible) {
+    public record Expected(long version, String sha256, long ttlMillis, long expires, Set<String> unknownHashes) {
         public Expected {
-            possible = Set.copyOf(possible);
+            unknownHashes = Set.copyOf(unknownHashes);
         }
 
         /** Returns whether the entry has the last acknowledged value and the same TTL or expiry. */
-        boolean is(Entry entry) {
+        boolean matches(Entry entry) {
             boolean sameExpiry = ttlMillis > 0
                     || expires == entry.expiresAt().map(Instant::toEpochMilli).orElse(0L);
             return sameExpiry && ttlMillis == entry.ttl().toMillis() && sha256.equals(Sha256.of(entry.value()));
         }
 
         /** @param now the current time in epoch milliseconds */
-        boolean mayBeGone(long now) {
-            return expires > 0 && now >= expires - CLOCKS_APART_MILLIS;
+        boolean mayHaveExpired(long now) {
+            return expires > 0 && now >= expires - MAX_CLOCK_SKEW_MILLIS;
         }
 
         boolean allows(String hash) {
-            return sha256.equals(hash) || possible.contains(hash);
+            return sha256.equals(hash) || unknownHashes.contains(hash);
         }
     }
 
@@ -89,7 +89,7 @@ public record AckFile(Map<ByteString, Expected> keys) {
     }
 
     /** Truncates a partial last line left by a killed import. That record does not count as acknowledged. */
-    static void cutTornLine(Path file) throws IOException {
+    static void truncatePartialLine(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int end = bytes.length;
         while (end > 0 && bytes[end - 1] != '\n') {

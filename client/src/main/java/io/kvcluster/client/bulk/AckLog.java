@@ -39,7 +39,7 @@ public final class AckLog implements Closeable {
             throw new FileAlreadyExistsException(file.toString());
         }
         if (resume && Files.exists(file)) {
-            AckFile.cutTornLine(file);
+            AckFile.truncatePartialLine(file);
         }
         FileChannel acknowledged = append(file);
         try {

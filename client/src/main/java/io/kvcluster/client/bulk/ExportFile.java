@@ -39,7 +39,7 @@ public final class ExportFile implements Closeable {
     private final @Nullable Path progressFile;
 
     private final WritableByteChannel lines;
-    private final boolean packed;
+    private final boolean compressed;
     private Progress progress;
 
     /**
@@ -55,10 +55,10 @@ public final class ExportFile implements Closeable {
         static final Progress BEGIN = new Progress(0, ByteString.EMPTY, 0, 0, ExportGaps.NONE);
     }
 
-    private ExportFile(@Nullable Path progressFile, WritableByteChannel lines, boolean packed, Progress progress) {
+    private ExportFile(@Nullable Path progressFile, WritableByteChannel lines, boolean compressed, Progress progress) {
         this.progressFile = progressFile;
         this.lines = lines;
-        this.packed = packed;
+        this.compressed = compressed;
         this.progress = progress;
     }
 
@@ -95,10 +95,10 @@ public final class ExportFile implements Closeable {
                         file + " has " + lines.size() + " bytes, but " + progressFile + " records " + progress.bytes()
                                 + ": the file was changed after the export. Remove both files, then export again");
             }
-            boolean packed = file.toString().endsWith(".gz") && (progress.bytes() == 0 || beginsPacked(file));
+            boolean compressed = file.toString().endsWith(".gz") && (progress.bytes() == 0 || isGzip(file));
             lines.truncate(progress.bytes());
             lines.position(progress.bytes());
-            ExportFile opened = new ExportFile(progressFile, lines, packed, progress);
+            ExportFile opened = new ExportFile(progressFile, lines, compressed, progress);
             opened.save(); // before the first line, so that an interrupted export always has a progress file
             return opened;
         } catch (IOException e) {
@@ -108,7 +108,7 @@ public final class ExportFile implements Closeable {
     }
 
     /** Earlier releases wrote plain text even to a .gz file. A resumed export must keep the existing format. */
-    private static boolean beginsPacked(Path file) throws IOException {
+    private static boolean isGzip(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return in.read() == 0x1f && in.read() == 0x8b;
         }
@@ -131,7 +131,7 @@ public final class ExportFile implements Closeable {
             text.append(JSON.writeValueAsString(json)).append('\n');
         }
         byte[] plain = text.toString().getBytes(StandardCharsets.UTF_8);
-        byte[] bytes = packed && plain.length > 0 ? gzip(plain) : plain;
+        byte[] bytes = compressed && plain.length > 0 ? gzip(plain) : plain;
         ByteBuffer left = ByteBuffer.wrap(bytes);
         while (left.hasRemaining()) {
             lines.write(left);

@@ -12,10 +12,10 @@ interface ExportSource {
      *
      * @param upTo the last key that was examined
      * @param withSiblings the number of entries that had more than one value
-     * @param gone the number of examined keys that are deleted or expired
+     * @param deletedOrExpired the number of examined keys that are deleted or expired
      * @param gaps the data that may be missing from these entries
      */
-    record Chunk(List<Entry> entries, ByteString upTo, int withSiblings, int gone, ExportGaps gaps) {}
+    record Chunk(List<Entry> entries, ByteString upTo, int withSiblings, int deletedOrExpired, ExportGaps gaps) {}
 
     /** Receives the chunks of a partition in key order. */
     interface Sink {

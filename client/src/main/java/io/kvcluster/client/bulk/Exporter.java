@@ -17,7 +17,7 @@ public final class Exporter {
     private final ExportSource source;
     private final ExportFile file;
     private final AtomicLong withSiblings = new AtomicLong();
-    private final AtomicLong gone = new AtomicLong();
+    private final AtomicLong deletedOrExpired = new AtomicLong();
     private volatile int partition;
     private volatile long exported;
     private volatile long bytes;
@@ -52,8 +52,8 @@ public final class Exporter {
     }
 
     /** Returns the number of deleted or expired keys skipped in this run. */
-    public long gone() {
-        return gone.get();
+    public long deletedOrExpired() {
+        return deletedOrExpired.get();
     }
 
     /** The data that may be missing, including that of the export that this one resumes. */
@@ -78,6 +78,6 @@ public final class Exporter {
         exported = file.progress().keys();
         bytes = file.progress().bytes();
         withSiblings.addAndGet(chunk.withSiblings());
-        gone.addAndGet(chunk.gone());
+        deletedOrExpired.addAndGet(chunk.deletedOrExpired());
     }
 }

@@ -27,18 +27,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Importer {
     private static final long RETRY_PAUSE_MILLIS = 200;
-    private static final int MOST_PROBLEMS = 100;
+    private static final int MAX_PROBLEMS = 100;
 
     private final KvClient client;
     private final RecordSource source;
     private final ImportOptions options;
     private final AckLog log;
-    private final Survey survey;
+    private final InputScan survey;
     private final ImportProgress progress = new ImportProgress();
-    private final Semaphore room;
+    private final Semaphore permits;
     private final LongAdder expired = new LongAdder();
     private final LongAdder withSiblings = new LongAdder();
-    private final Map<ByteString, CompletableFuture<Void>> lastOfKey = new ConcurrentHashMap<>();
+    private final Map<ByteString, CompletableFuture<Void>> lastWriteByKey = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Problem> problems = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable IOException> logFailure = new AtomicReference<>();
 
@@ -50,13 +50,13 @@ public final class Importer {
     public record Problem(long line, ByteString key, WriteOutcome outcome) {}
 
     /** @param survey the result of scanning the same input; records that it marks as done are skipped */
-    public Importer(KvClient client, RecordSource source, ImportOptions options, AckLog log, Survey survey) {
+    public Importer(KvClient client, RecordSource source, ImportOptions options, AckLog log, InputScan survey) {
         this.client = client;
         this.source = source;
         this.options = options;
         this.log = log;
         this.survey = survey;
-        this.room = new Semaphore(options.concurrency());
+        this.permits = new Semaphore(options.concurrency());
     }
 
     public ImportProgress progress() {
@@ -88,14 +88,14 @@ public final class Importer {
         try {
             for (Optional<Entry> entry = source.next(); entry.isPresent(); entry = source.next()) {
                 progress.read.increment();
-                if (survey.isDone(progress.read(), entry.get())) {
+                if (survey.canSkip(progress.read(), entry.get())) {
                     progress.skipped.increment();
                 } else {
                     store(entry.get().liveValues(Instant.now()));
                 }
             }
         } finally {
-            room.acquire(options.concurrency());
+            permits.acquire(options.concurrency());
         }
         throwLogFailure();
     }
@@ -108,18 +108,18 @@ public final class Importer {
         }
         withSiblings.add(values.size() > 1 ? 1 : 0);
         throwLogFailure();
-        room.acquire();
-        begin(new Record(values, source.line()));
+        permits.acquire();
+        begin(new RecordWrite(values, source.line()));
     }
 
-    private void begin(Record record) {
+    private void begin(RecordWrite record) {
         ByteString key = record.entry.key();
-        CompletableFuture<Void> before = lastOfKey.getOrDefault(key, CompletableFuture.completedFuture(null));
-        CompletableFuture<Void> mine = before.thenCompose(_ -> record.put());
-        lastOfKey.put(key, mine);
-        mine.whenComplete((_, _) -> {
-            lastOfKey.remove(key, mine);
-            room.release();
+        CompletableFuture<Void> before = lastWriteByKey.getOrDefault(key, CompletableFuture.completedFuture(null));
+        CompletableFuture<Void> write = before.thenCompose(_ -> record.put());
+        lastWriteByKey.put(key, write);
+        write.whenComplete((_, _) -> {
+            lastWriteByKey.remove(key, write);
+            permits.release();
         });
     }
 
@@ -131,15 +131,16 @@ public final class Importer {
     }
 
     /** The write of one record, including its retries. */
-    private final class Record {
+    private final class RecordWrite {
         private final Iterator<Entry> remaining;
         private volatile Entry entry;
         private final long line;
-        private final long giveUpAt = System.nanoTime() + options.giveUpAfter().toNanos();
-        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private final long deadlineNanos =
+                System.nanoTime() + options.giveUpAfter().toNanos();
+        private final CompletableFuture<Void> completion = new CompletableFuture<>();
         private WriteOutcome.@Nullable Unknown unknown;
 
-        Record(List<Entry> values, long line) {
+        RecordWrite(List<Entry> values, long line) {
             this.remaining = values.iterator();
             this.entry = remaining.next();
             this.line = line;
@@ -151,11 +152,11 @@ public final class Importer {
                     .map(time -> client.putUntilAsync(next.key(), next.value(), time, options.request()))
                     .orElseGet(() -> client.putAsync(
                             next.key(), next.value(), options.request().lasting(next.ttl())))
-                    .thenAccept(this::answered);
-            return ended;
+                    .thenAccept(this::onOutcome);
+            return completion;
         }
 
-        private void answered(WriteOutcome outcome) {
+        private void onOutcome(WriteOutcome outcome) {
             switch (outcome) {
                 case WriteOutcome.Applied _
                 when remaining.hasNext() -> {
@@ -163,21 +164,21 @@ public final class Importer {
                     var _ = put();
                 }
                 case WriteOutcome.Applied applied -> acknowledged(applied);
-                case WriteOutcome.NotApplied refused -> againOrEnd(refused.retryable(), refused);
+                case WriteOutcome.NotApplied refused -> retryOrFail(refused.retryable(), refused);
                 case WriteOutcome.Unknown lost -> {
                     unknown = lost;
-                    againOrEnd(options.retryUnknown(), lost);
+                    retryOrFail(options.retryUnknown(), lost);
                 }
             }
         }
 
-        private void againOrEnd(boolean again, WriteOutcome outcome) {
-            if (again && giveUpAt - System.nanoTime() > 0 && logFailure.get() == null) {
+        private void retryOrFail(boolean again, WriteOutcome outcome) {
+            if (again && deadlineNanos - System.nanoTime() > 0 && logFailure.get() == null) {
                 progress.retries.increment();
                 CompletableFuture.delayedExecutor(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
                         .execute(this::put);
             } else {
-                end(outcome);
+                fail(outcome);
             }
         }
 
@@ -190,15 +191,15 @@ public final class Importer {
             } catch (IOException e) {
                 logFailure.compareAndSet(null, e);
             }
-            ended.complete(null);
+            completion.complete(null);
         }
 
         /**
          * Fails the record. If any attempt had an unknown outcome, so does the record, regardless of later attempts.
          */
-        private void end(WriteOutcome last) {
+        private void fail(WriteOutcome last) {
             WriteOutcome.Unknown lost = unknown;
-            if (problems.size() < MOST_PROBLEMS) {
+            if (problems.size() < MAX_PROBLEMS) {
                 problems.add(new Problem(line, entry.key(), lost == null ? last : lost));
             }
             if (lost == null) {
@@ -211,7 +212,7 @@ public final class Importer {
                 }
                 progress.unknown.increment();
             }
-            ended.complete(null);
+            completion.complete(null);
         }
     }
 }

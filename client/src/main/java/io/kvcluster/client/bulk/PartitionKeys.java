@@ -27,7 +27,7 @@ final class PartitionKeys {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
     /** The time to wait for a replica before trying the next one. */
-    private static final Duration LONGEST_PAGE = Duration.ofSeconds(2);
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(2);
 
     private final KvClient client;
     private final ReplicaListings listings;
@@ -75,7 +75,7 @@ final class PartitionKeys {
             List<ListKeysResponse> pages = new ArrayList<>();
             List<String> failures = new ArrayList<>();
             for (Member replica : failingLast(quorum.members())) {
-                switch (ask(replica, request, ring)) {
+                switch (fetchPage(replica, request, ring)) {
                     case Answer.Got<ListKeysResponse>(ListKeysResponse page) -> {
                         pages.add(page);
                         quorum.add(replica.getStoreId(), page.getLeader());
@@ -110,10 +110,10 @@ final class PartitionKeys {
     }
 
     /** A page counts only if its replica agrees on the partition's replicas and quorums. Earlier releases do not report that. */
-    private Answer<ListKeysResponse> ask(Member replica, ListKeysRequest request, Ring ring) {
-        Duration patience = timeout.compareTo(LONGEST_PAGE) < 0 ? timeout : LONGEST_PAGE;
+    private Answer<ListKeysResponse> fetchPage(Member replica, ListKeysRequest request, Ring ring) {
+        Duration pageTimeout = timeout.compareTo(PAGE_TIMEOUT) < 0 ? timeout : PAGE_TIMEOUT;
         Answer<ListKeysResponse> answer =
-                listings.page(replica.getStoreId(), request, patience).join();
+                listings.page(replica.getStoreId(), request, pageTimeout).join();
         if (answer instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)
                 && page.getChangedEpoch() != 0
                 && page.getChangedEpoch() != ring.changedEpoch(request.getPartition())) {

@@ -21,10 +21,10 @@ public final class ReplicaComparison {
     private final Ring ring;
     private final RequestOptions options;
 
-    /** @param held for each member name, the key's version, "nothing", or the reason why the read failed */
-    public record Difference(int partition, ByteString key, Map<String, String> held) {
+    /** @param versions for each member name, the key's version, "nothing", or the reason why the read failed */
+    public record Difference(int partition, ByteString key, Map<String, String> versions) {
         public Difference {
-            held = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(held));
+            versions = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(versions));
         }
     }
 
@@ -35,14 +35,14 @@ public final class ReplicaComparison {
     }
 
     /**
-     * @param most the maximum number of differences to return
+     * @param limit the maximum number of differences to return
      * @throws IOException if too few replicas can list their keys
      */
-    public List<Difference> of(int partition, int most) throws IOException, InterruptedException {
+    public List<Difference> findDifferences(int partition, int limit) throws IOException, InterruptedException {
         PartitionKeys keys = new PartitionKeys(client, options.timeout());
         PartitionKeys.Page page = null;
         List<Difference> differences = new ArrayList<>();
-        while ((page == null || !page.last()) && differences.size() < most) {
+        while ((page == null || !page.last()) && differences.size() < limit) {
             page = keys.next(
                     partition, page == null ? ByteString.EMPTY : page.keys().getLast());
             Map<ByteString, Map<String, CompletableFuture<GetOutcome>>> asked = new LinkedHashMap<>();
@@ -55,8 +55,8 @@ public final class ReplicaComparison {
             }
             asked.forEach((key, answers) -> {
                 Map<String, String> held = new LinkedHashMap<>();
-                answers.forEach((name, answer) -> held.put(name, held(answer.join())));
-                if (new HashSet<>(held.values()).size() > 1 && differences.size() < most) {
+                answers.forEach((name, answer) -> held.put(name, describeVersion(answer.join())));
+                if (new HashSet<>(held.values()).size() > 1 && differences.size() < limit) {
                     differences.add(new Difference(partition, key, held));
                 }
             });
@@ -64,7 +64,7 @@ public final class ReplicaComparison {
         return List.copyOf(differences);
     }
 
-    private static String held(GetOutcome outcome) {
+    private static String describeVersion(GetOutcome outcome) {
         return switch (outcome) {
             case GetOutcome.Found found -> Long.toUnsignedString(found.version());
             case GetOutcome.NotFound _ -> "nothing";

@@ -58,7 +58,7 @@ final class ReplicaReader {
 
     CompletableFuture<Answer<ListKeysResponse>> page(ListKeysRequest request) {
         Integer known = route;
-        return (known == null ? askEveryRoute(request) : ask(known, request))
+        return (known == null ? fetchOnEveryRoute(request) : fetch(known, request))
                 .thenCompose(this::withRecords)
                 .thenApply(answer -> {
                     failure = answer instanceof Answer.Failed<ListKeysResponse>(String reason, String message)
@@ -69,10 +69,10 @@ final class ReplicaReader {
     }
 
     /** Returns the first page that arrives, or else the failure at the store's own address. */
-    private CompletableFuture<Answer<ListKeysResponse>> askEveryRoute(ListKeysRequest request) {
+    private CompletableFuture<Answer<ListKeysResponse>> fetchOnEveryRoute(ListKeysRequest request) {
         CompletableFuture<Answer<ListKeysResponse>> first = new CompletableFuture<>();
         List<CompletableFuture<Answer<ListKeysResponse>>> answers = IntStream.range(OWN_ADDRESS, listings.seeds())
-                .mapToObj(each -> ask(each, request).thenApply(answer -> {
+                .mapToObj(each -> fetch(each, request).thenApply(answer -> {
                     if (answer instanceof Answer.Got<ListKeysResponse>) {
                         route = each;
                         first.complete(answer);
@@ -85,7 +85,7 @@ final class ReplicaReader {
         return first;
     }
 
-    private CompletableFuture<Answer<ListKeysResponse>> ask(int through, ListKeysRequest request) {
+    private CompletableFuture<Answer<ListKeysResponse>> fetch(int through, ListKeysRequest request) {
         return (through == OWN_ADDRESS
                         ? listings.page(storeId, request, timeout)
                         : listings.pageThroughSeed(through, storeId, request, timeout))

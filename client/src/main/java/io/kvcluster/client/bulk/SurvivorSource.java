@@ -77,10 +77,10 @@ final class SurvivorSource implements ExportSource {
                 .setAfter(after)
                 .setStoredRecords(true)
                 .build();
-        Map<Member, ListKeysResponse> pages =
-                ask(holders.stream().filter(each -> !reader(each).hasFailed()).toList(), request);
+        Map<Member, ListKeysResponse> pages = fetchPages(
+                holders.stream().filter(each -> !reader(each).hasFailed()).toList(), request);
         if (pages.isEmpty()) {
-            pages = ask(
+            pages = fetchPages(
                     holders.stream()
                             .filter(each -> reader(each).isInterrupted())
                             .toList(),
@@ -95,7 +95,7 @@ final class SurvivorSource implements ExportSource {
         return pages;
     }
 
-    private Map<Member, ListKeysResponse> ask(List<Member> members, ListKeysRequest request) {
+    private Map<Member, ListKeysResponse> fetchPages(List<Member> members, ListKeysRequest request) {
         List<CompletableFuture<Answer<ListKeysResponse>>> answers =
                 members.stream().map(member -> reader(member).page(request)).toList();
         Map<Member, ListKeysResponse> pages = new LinkedHashMap<>();

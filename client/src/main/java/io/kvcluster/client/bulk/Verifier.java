@@ -20,16 +20,16 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class Verifier {
     private static final int CONCURRENCY = 64;
-    private static final int MOST_FINDINGS = 10_000;
+    private static final int MAX_FINDINGS = 10_000;
 
     private final KvClient client;
     private final AckFile acknowledged;
     private final RequestOptions request;
     private final boolean replicas;
-    private final Semaphore room = new Semaphore(CONCURRENCY);
+    private final Semaphore permits = new Semaphore(CONCURRENCY);
     private final LongAdder checked = new LongAdder();
     private final LongAdder reads = new LongAdder();
-    private final LongAdder ended = new LongAdder();
+    private final LongAdder expired = new LongAdder();
     private final LongAdder wrong = new LongAdder();
     private final LongAdder unreadable = new LongAdder();
     private final ConcurrentLinkedQueue<Finding> findings = new ConcurrentLinkedQueue<>();
@@ -65,8 +65,8 @@ public final class Verifier {
     }
 
     /** Returns the number of reads that found no value because the key had expired. */
-    public long ended() {
-        return ended.sum();
+    public long expired() {
+        return expired.sum();
     }
 
     /** Returns the number of failed reads. */
@@ -87,7 +87,7 @@ public final class Verifier {
      */
     public List<Finding> run(Ring ring) throws InterruptedException {
         for (Map.Entry<ByteString, AckFile.Expected> one : acknowledged.keys().entrySet()) {
-            room.acquire();
+            permits.acquire();
             ByteString key = one.getKey();
             CompletableFuture<Void> all = read(client.getAsync(key, request), key, one.getValue(), "");
             if (replicas) {
@@ -103,10 +103,10 @@ public final class Verifier {
             }
             all.whenComplete((_, _) -> {
                 checked.increment();
-                room.release();
+                permits.release();
             });
         }
-        room.acquire(CONCURRENCY);
+        permits.acquire(CONCURRENCY);
         return findings.stream()
                 .sorted(Comparator.comparing((Finding finding) -> KeyText.of(finding.key()))
                         .thenComparing(Finding::node))
@@ -119,10 +119,11 @@ public final class Verifier {
             reads.increment();
             switch (answer) {
                 case GetOutcome.Found found -> compare(found, key, expected, node);
-                case GetOutcome.NotFound _ when expected.mayBeGone(System.currentTimeMillis()) -> ended.increment();
-                case GetOutcome.NotFound _ -> found(new Finding(key, Kind.MISSING, node, "no value"));
+                case GetOutcome.NotFound _
+                when expected.mayHaveExpired(System.currentTimeMillis()) -> expired.increment();
+                case GetOutcome.NotFound _ -> addFinding(new Finding(key, Kind.MISSING, node, "no value"));
                 case GetOutcome.Failed(String reason, String message, boolean _) ->
-                    found(new Finding(key, Kind.UNREADABLE, node, reason + ": " + message));
+                    addFinding(new Finding(key, Kind.UNREADABLE, node, reason + ": " + message));
             }
         });
     }
@@ -132,7 +133,7 @@ public final class Verifier {
                 || found.siblings().stream()
                         .anyMatch(sibling -> !sibling.deleted() && expected.allows(Sha256.of(sibling.value())));
         if (!same) {
-            found(new Finding(
+            addFinding(new Finding(
                     key,
                     Kind.DIFFERENT,
                     node,
@@ -141,9 +142,9 @@ public final class Verifier {
         }
     }
 
-    private void found(Finding finding) {
+    private void addFinding(Finding finding) {
         (finding.kind() == Kind.UNREADABLE ? unreadable : wrong).increment();
-        if (wrong.sum() + unreadable.sum() <= MOST_FINDINGS) {
+        if (wrong.sum() + unreadable.sum() <= MAX_FINDINGS) {
             findings.add(finding);
         }
     }

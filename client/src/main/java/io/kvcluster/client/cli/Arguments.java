@@ -17,22 +17,22 @@ import java.util.List;
  * become the same key.
  */
 final class Arguments {
-    private static final Path TYPED = Path.of("/proc/self/cmdline");
+    private static final Path CMDLINE = Path.of("/proc/self/cmdline");
 
     private Arguments() {}
 
     /** @throws IllegalArgumentException if an argument is not valid in the locale's charset */
     static String[] exact(String[] decoded) {
         Charset locale = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
-        return exact(decoded, typed(), locale);
+        return exact(decoded, readCmdline(), locale);
     }
 
     /**
-     * @param typed the whole command line as NUL-terminated words; empty if unavailable
+     * @param cmdline the whole command line as NUL-terminated words; empty if unavailable
      * @param locale the locale's charset; US-ASCII is treated as UTF-8
      */
-    static String[] exact(String[] decoded, byte[] typed, Charset locale) {
-        List<byte[]> words = words(typed);
+    static String[] exact(String[] decoded, byte[] cmdline, Charset locale) {
+        List<byte[]> words = words(cmdline);
         String[] exact = new String[decoded.length];
         for (int i = 0; i < decoded.length; i++) {
             if (words.size() >= decoded.length) {
@@ -59,21 +59,21 @@ final class Arguments {
         }
     }
 
-    private static List<byte[]> words(byte[] typed) {
+    private static List<byte[]> words(byte[] cmdline) {
         List<byte[]> words = new ArrayList<>();
         int begin = 0;
-        for (int i = 0; i < typed.length; i++) {
-            if (typed[i] == 0) {
-                words.add(java.util.Arrays.copyOfRange(typed, begin, i));
+        for (int i = 0; i < cmdline.length; i++) {
+            if (cmdline[i] == 0) {
+                words.add(java.util.Arrays.copyOfRange(cmdline, begin, i));
                 begin = i + 1;
             }
         }
         return words;
     }
 
-    private static byte[] typed() {
+    private static byte[] readCmdline() {
         try {
-            return Files.readAllBytes(TYPED);
+            return Files.readAllBytes(CMDLINE);
         } catch (IOException notLinux) {
             return new byte[0];
         }

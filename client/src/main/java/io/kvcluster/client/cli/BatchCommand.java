@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class BatchCommand implements Callable<Integer> {
-    private static final int MOST_OPERATIONS = 100_000;
+    private static final int MAX_OPERATIONS = 100_000;
 
     @Mixin
     private ConnectionOptions connection;
@@ -64,15 +64,15 @@ final class BatchCommand implements Callable<Integer> {
             List<BatchOutcome> outcomes = client.conditionalBatch(items, connection.options(consistency.level()));
             print(items, outcomes);
             if (Deletes.keepsSiblings(client.ring()) && items.stream().anyMatch(BatchItem.Delete.class::isInstance)) {
-                output.complain(
+                output.error(
                         "warning: this cluster keeps siblings, so a delete in a batch does not remove existing values. Use kv delete instead");
             }
             int worst = outcomes.stream()
                     .filter(each -> each.mismatch().isEmpty() && !(each.outcome() instanceof GetOutcome.NotFound))
                     .mapToInt(each -> Outcomes.exitCode(each.outcome()))
                     .max()
-                    .orElse(ExitCode.DONE);
-            return worst == ExitCode.DONE
+                    .orElse(ExitCode.OK);
+            return worst == ExitCode.OK
                             && outcomes.stream()
                                     .anyMatch(each -> each.mismatch().isPresent())
                     ? exitCodes.negative()
@@ -82,10 +82,10 @@ final class BatchCommand implements Callable<Integer> {
 
     private List<BatchItem> read() throws IOException {
         try (Input in = Input.open(file)) {
-            return Operations.read(in, file, MOST_OPERATIONS);
+            return Operations.read(in, file, MAX_OPERATIONS);
         } catch (IOException e) {
-            String what = String.valueOf(e.getMessage());
-            throw what.startsWith("line ") ? new IOException(file + " " + what, e) : e;
+            String message = String.valueOf(e.getMessage());
+            throw message.startsWith("line ") ? new IOException(file + " " + message, e) : e;
         }
     }
 

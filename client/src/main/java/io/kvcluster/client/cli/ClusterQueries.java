@@ -49,15 +49,15 @@ final class ClusterQueries {
     /**
      * Sends a request to all nodes that are up, in parallel.
      *
-     * @param question sends the request to the node with the given store ID
+     * @param request sends the request to the node with the given store ID
      * @return the responses by node name
      */
-    static <R> Map<String, KvClient.Answer<R>> askAllUp(
-            List<NodeView> nodes, Function<String, CompletableFuture<KvClient.Answer<R>>> question) {
+    static <R> Map<String, KvClient.Answer<R>> queryLiveNodes(
+            List<NodeView> nodes, Function<String, CompletableFuture<KvClient.Answer<R>>> request) {
         Map<String, CompletableFuture<KvClient.Answer<R>>> asked = new LinkedHashMap<>();
         nodes.stream()
                 .filter(NodeView::getUp)
-                .forEach(node -> asked.put(node.getName(), question.apply(node.getStoreId())));
+                .forEach(node -> asked.put(node.getName(), request.apply(node.getStoreId())));
         Map<String, KvClient.Answer<R>> answers = new LinkedHashMap<>();
         asked.forEach((name, answer) -> answers.put(name, answer.join()));
         return answers;

@@ -10,9 +10,9 @@ import java.util.Map;
 /**
  * The ring and the state of its members, as reported by one node.
  *
- * @param asked the name of the reporting node
+ * @param reportedBy the name of the reporting node
  */
-record ClusterView(Ring ring, List<NodeView> nodes, String asked) {
+record ClusterView(Ring ring, List<NodeView> nodes, String reportedBy) {
 
     Map<String, NodeView> byStore() {
         Map<String, NodeView> byStore = new HashMap<>();

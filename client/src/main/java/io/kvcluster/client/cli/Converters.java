@@ -3,8 +3,8 @@ package io.kvcluster.client.cli;
 import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
+import io.kvcluster.client.records.DurationParser;
 import io.kvcluster.client.records.InputFormat;
-import io.kvcluster.client.records.LifeTime;
 import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ final class Converters {
     }
 
     static Duration duration(String text) {
-        return checked(() -> LifeTime.parse(text));
+        return checked(() -> DurationParser.parse(text));
     }
 
     private static Charset charset(String text) {

@@ -57,14 +57,14 @@ final class DeleteCommand implements Callable<Integer> {
     private String context;
 
     @ArgGroup
-    private @Nullable ConditionOptions only;
+    private @Nullable ConditionOptions conditionOptions;
 
     @Override
     public Integer call() throws IOException {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
         RequestOptions options =
                 connection.options(consistency.level()).after(ByteString.copyFrom(Outcomes.bytes(context, true)));
-        Condition condition = only == null ? null : only.condition();
+        Condition condition = conditionOptions == null ? null : conditionOptions.condition();
         if (dryRun && !prefix) {
             throw new IllegalArgumentException("--dry-run requires --prefix");
         }

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 
 /** Implements {@code kv verify --equal}: compares the Merkle tree roots of all replicas. */
 final class EqualReplicas {
-    private static final long LOOK_AGAIN_MILLIS = 50;
-    private static final int MOST_KEYS = 50;
+    private static final long POLL_MILLIS = 50;
+    private static final int MAX_KEYS = 50;
 
     private final KvClient client;
     private final ConnectionOptions connection;
@@ -48,21 +48,21 @@ final class EqualReplicas {
         long begin = System.nanoTime();
         run.refresh();
         while (!isEqual(run, cluster) && System.nanoTime() - begin < limit.toNanos()) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             run.refresh();
         }
         Set<Integer> differing = new TreeSet<>(run.differing());
-        List<ReplicaComparison.Difference> found = keys ? compared(differing) : List.of();
+        List<ReplicaComparison.Difference> found = keys ? findDifferences(differing) : List.of();
         report(run, cluster, differing, found, Duration.ofNanos(System.nanoTime() - begin));
-        return isEqual(run, cluster) ? ExitCode.DONE : ExitCode.FAILED;
+        return isEqual(run, cluster) ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private static boolean isEqual(RepairRun run, ClusterView cluster) {
         return run.differing().isEmpty()
-                && run.now().told().size() == cluster.nodes().size();
+                && run.current().responses().size() == cluster.nodes().size();
     }
 
-    private List<ReplicaComparison.Difference> compared(Set<Integer> partitions)
+    private List<ReplicaComparison.Difference> findDifferences(Set<Integer> partitions)
             throws IOException, InterruptedException {
         Ring ring =
                 client.ring().orElseThrow(() -> new IOException("no ring received from " + connection.serversText()));
@@ -70,7 +70,7 @@ final class EqualReplicas {
                 new ReplicaComparison(client, ring, connection.options(io.kvcluster.client.Level.LOCAL));
         List<ReplicaComparison.Difference> found = new ArrayList<>();
         for (int partition : partitions) {
-            found.addAll(comparison.of(partition, MOST_KEYS - found.size()));
+            found.addAll(comparison.findDifferences(partition, MAX_KEYS - found.size()));
         }
         return found;
     }
@@ -83,7 +83,7 @@ final class EqualReplicas {
             Duration after) {
         List<String> silent = cluster.nodes().stream()
                 .map(node -> node.getName())
-                .filter(name -> !run.now().told().containsKey(name))
+                .filter(name -> !run.current().responses().containsKey(name))
                 .toList();
         ObjectNode json = Output.object();
         json.put("equal", differing.isEmpty() && silent.isEmpty())
@@ -96,7 +96,7 @@ final class EqualReplicas {
             ObjectNode one = list.addObject();
             KeyText.write(one, difference.key());
             one.put("partition", difference.partition());
-            one.set("versions", Output.JSON.valueToTree(difference.held()));
+            one.set("versions", Output.JSON.valueToTree(difference.versions()));
         }
         output.result(json, out -> {
             if (!keys.isEmpty()) {
@@ -104,7 +104,7 @@ final class EqualReplicas {
                 keys.forEach(difference -> table.row(
                         Integer.toString(difference.partition()),
                         KeyText.of(difference.key()),
-                        difference.held().entrySet().stream()
+                        difference.versions().entrySet().stream()
                                 .map(each -> each.getKey() + " " + each.getValue())
                                 .collect(Collectors.joining(", "))));
                 table.print(out);

@@ -84,7 +84,7 @@ final class ExportCommand implements Callable<Integer> {
                         e);
             }
             report(exporter, begin);
-            return exporter.gaps().hasUnreadData() ? ExitCode.FAILED : ExitCode.DONE;
+            return exporter.gaps().hasUnreadData() ? ExitCode.FAILED : ExitCode.OK;
         }
     }
 
@@ -118,16 +118,16 @@ final class ExportCommand implements Callable<Integer> {
 
     private void report(Exporter exporter, long begin) {
         ObjectNode json = Output.object().put("keys", exporter.exported()).put("bytes", exporter.bytes());
-        json.put("withSiblings", exporter.withSiblings()).put("deletedOrExpired", exporter.gone());
+        json.put("withSiblings", exporter.withSiblings()).put("deletedOrExpired", exporter.deletedOrExpired());
         json.put("seconds", elapsed(begin).toMillis() / 1e3);
         ExportGaps gaps = exporter.gaps();
         json.put("complete", gaps.isEmpty());
         if (!gaps.isEmpty()) {
             gaps.writeTo(json);
-            output.complain(ExportWarnings.of(gaps));
+            output.error(ExportWarnings.of(gaps));
         }
         if (level == Level.LOCAL && exporter.withSiblings() > 0) {
-            output.complain("warning: " + Units.count(exporter.withSiblings())
+            output.error("warning: " + Units.count(exporter.withSiblings())
                     + " keys have several values (siblings). At level local, only the newest of each is exported");
         }
         if (file.equals("-")) {

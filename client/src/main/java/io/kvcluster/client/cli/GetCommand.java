@@ -61,13 +61,13 @@ final class GetCommand implements Callable<Integer> {
             GetOutcome outcome = reading.outcome();
             if (outcome instanceof GetOutcome.Found found
                     && writeBytes(found.value().toByteArray())) {
-                tell(found);
+                printMetadata(found);
             } else {
                 output.result(Outcomes.json(name, reading), out -> print(out, outcome));
             }
             reading.expiresAt().ifPresent(time -> output.hint("expires at " + time));
-            if (output.isForPeople()) {
-                Outcomes.complain(output, "get of", name, outcome);
+            if (output.isHumanReadable()) {
+                Outcomes.printError(output, "get of", name, outcome);
             }
             return outcome instanceof GetOutcome.NotFound ? exitCodes.negative() : Outcomes.exitCode(outcome);
         }
@@ -79,7 +79,7 @@ final class GetCommand implements Callable<Integer> {
         Optional<OutputStream> bytes = "-".equals(to) ? Optional.of(output.stream()) : output.bytes();
         if (to != null && !to.equals("-")) {
             Files.write(Path.of(to), value);
-            return output.isForPeople();
+            return output.isHumanReadable();
         }
         if (bytes.isPresent()) {
             bytes.get().write(value);
@@ -91,11 +91,11 @@ final class GetCommand implements Callable<Integer> {
     private void print(PrintWriter out, GetOutcome outcome) {
         if (outcome instanceof GetOutcome.Found found) {
             out.println(KeyText.of(found.value()));
-            tell(found);
+            printMetadata(found);
         }
     }
 
-    private void tell(GetOutcome.Found found) {
+    private void printMetadata(GetOutcome.Found found) {
         output.hint("version " + found.version() + ", "
                 + found.servedBy().level().label() + ", by "
                 + found.servedBy().node());

@@ -9,7 +9,7 @@ import io.kvcluster.client.bulk.AckLog;
 import io.kvcluster.client.bulk.ImportOptions;
 import io.kvcluster.client.bulk.ImportProgress;
 import io.kvcluster.client.bulk.Importer;
-import io.kvcluster.client.bulk.Survey;
+import io.kvcluster.client.bulk.InputScan;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
@@ -57,7 +57,7 @@ final class ImportCommand implements Callable<Integer> {
     private String file;
 
     @Mixin
-    private InputOptions reading;
+    private InputOptions inputOptions;
 
     @Option(
             names = "--dry-run",
@@ -111,7 +111,7 @@ final class ImportCommand implements Callable<Integer> {
                 return preview(input);
             }
             refuseToOverwrite();
-            Survey survey = input.isFile() ? survey(input) : Survey.NONE;
+            InputScan survey = input.isFile() ? scan(input) : InputScan.NONE;
             Path log = acked == null ? Files.createTempFile("kv-import-", ".acked") : acked;
             try (AckLog ackLog = AckLog.open(log, resume || acked == null)) {
                 return store(input, options, ackLog, survey);
@@ -127,11 +127,11 @@ final class ImportCommand implements Callable<Integer> {
     private int preview(ImportInput input) throws IOException {
         ImportPreview preview = new ImportPreview();
         try (Input in = input.open();
-                RecordSource source = input.records(in, reading.options())) {
+                RecordSource source = input.records(in, inputOptions.options())) {
             preview.read(source);
             preview.print(output, source.form());
             source.warnings().forEach(this::warn);
-            return ExitCode.DONE;
+            return ExitCode.OK;
         } catch (IOException e) {
             throw input.problem(e, "Nothing was stored.");
         }
@@ -144,10 +144,11 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private Survey survey(ImportInput input) throws IOException {
-        Survey survey = new Survey(resume && acked != null && Files.exists(acked) ? AckFile.read(acked) : AckFile.NONE);
+    private InputScan scan(ImportInput input) throws IOException {
+        InputScan survey =
+                new InputScan(resume && acked != null && Files.exists(acked) ? AckFile.read(acked) : AckFile.NONE);
         try (Input in = input.open();
-                RecordSource source = input.records(in, reading.options());
+                RecordSource source = input.records(in, inputOptions.options());
                 ProgressLine _ = ProgressLine.start(
                         output.err(),
                         () -> Units.progress(in.fraction()) + Units.count(survey.records()) + " records validated")) {
@@ -159,10 +160,10 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private int store(ImportInput input, ImportOptions options, AckLog log, Survey survey)
+    private int store(ImportInput input, ImportOptions options, AckLog log, InputScan survey)
             throws IOException, InterruptedException {
         try (Input in = input.open();
-                RecordSource source = input.records(in, reading.options());
+                RecordSource source = input.records(in, inputOptions.options());
                 KvClient client = connection.open()) {
             Importer importer = new Importer(client, source, options, log, survey);
             long begin = System.nanoTime();
@@ -192,14 +193,14 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     private void warn(String warning) {
-        output.complain("warning: " + warning);
+        output.error("warning: " + warning);
     }
 
     private static int exitCode(ImportProgress progress) {
         if (progress.unknown() > 0) {
             return ExitCode.UNKNOWN;
         }
-        return progress.failed() > 0 ? ExitCode.FAILED : ExitCode.DONE;
+        return progress.failed() > 0 ? ExitCode.FAILED : ExitCode.OK;
     }
 
     private static Duration elapsed(long begin) {
@@ -261,9 +262,9 @@ final class ImportCommand implements Callable<Integer> {
         });
         importer.problems().stream()
                 .limit(PROBLEMS_SHOWN)
-                .forEach(problem -> Outcomes.complain(
+                .forEach(problem -> Outcomes.printError(
                         output, "line " + problem.line() + ": put of", problem.key(), problem.outcome()));
-        next(progress);
+        printNextStep(progress);
     }
 
     private static void problems(ArrayNode array, List<Importer.Problem> problems) {
@@ -271,7 +272,7 @@ final class ImportCommand implements Callable<Integer> {
                 array.add(Outcomes.json(problem.key(), problem.outcome()).put("line", problem.line())));
     }
 
-    private void next(ImportProgress progress) {
+    private void printNextStep(ImportProgress progress) {
         String server = " --server " + connection.serversText();
         if (progress.failed() + progress.unknown() > 0 && acked != null) {
             output.hint("To retry the remaining records: kv import --resume --acked " + acked + " …" + server);

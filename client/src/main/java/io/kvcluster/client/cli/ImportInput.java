@@ -60,8 +60,8 @@ final class ImportInput implements Closeable {
 
     /** Adds the input's name and the number of stored records to a read error. */
     IOException problem(IOException e, String stored) {
-        String what = String.valueOf(e.getMessage());
-        return new IOException((what.startsWith("line ") ? name + " " : "") + what + "\n" + stored, e);
+        String message = String.valueOf(e.getMessage());
+        return new IOException((message.startsWith("line ") ? name + " " : "") + message + "\n" + stored, e);
     }
 
     @Override

@@ -58,7 +58,7 @@ final class ImportPreview {
             out.println(Units.count(records) + " records, read as " + form + ". Nothing was stored.");
         });
         if (expired > 0) {
-            output.complain("warning: " + Units.count(expired) + " records have expired and would be skipped");
+            output.error("warning: " + Units.count(expired) + " records have expired and would be skipped");
         }
     }
 

@@ -64,20 +64,20 @@ final class KeysCommand implements Callable<Integer> {
         if (limit < 0) {
             throw new IllegalArgumentException("--limit is " + limit + ", but must be 1 or more, or 0 for all");
         }
-        if (output.isForPeople()) {
+        if (output.isHumanReadable()) {
             ByteString next = list(key -> output.out().println(KeyText.of(key)));
             output.out().flush();
             if (!next.isEmpty()) {
                 output.hint("To list more keys, add --after " + KeyText.of(next));
             }
-            return ExitCode.DONE;
+            return ExitCode.OK;
         }
         ObjectNode json = Output.object();
         ArrayNode keys = json.putArray("keys");
         ByteString next = list(key -> KeyText.write(keys.addObject(), key));
         KeyText.write(json, "next", "nextEncoding", next);
         output.result(json, _ -> {});
-        return ExitCode.DONE;
+        return ExitCode.OK;
     }
 
     /** @return the key after which to continue if the limit was reached, otherwise empty */
@@ -87,8 +87,8 @@ final class KeysCommand implements Callable<Integer> {
         long left = limit == 0 ? Long.MAX_VALUE : limit;
         try (KvClient client = connection.open()) {
             while (true) {
-                int most = (int) Math.min(PAGE, left);
-                KeyPage page = switch (client.keys(start, from, most, connection.timeout())) {
+                int pageSize = (int) Math.min(PAGE, left);
+                KeyPage page = switch (client.keys(start, from, pageSize, connection.timeout())) {
                     case KvClient.Answer.Got<KeyPage>(KeyPage got) -> got;
                     case KvClient.Answer.Failed<KeyPage>(String reason, String message) ->
                         throw new IOException("failed to list keys: " + message + " [" + reason + "]");

@@ -77,7 +77,7 @@ public final class KvMain implements Runnable, BinaryOutput {
      * Returns whether standard output is a file or a pipe. {@link System#console} is only a fallback, because it also
      * requires standard input to be a terminal.
      */
-    private static boolean bytesWanted() {
+    private static boolean isOutputRedirected() {
         try {
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();
             return !target.matches("/dev/(pts/|tty|console).*");
@@ -93,14 +93,14 @@ public final class KvMain implements Runnable, BinaryOutput {
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
         int code;
         try {
-            code = run(new KvMain(bytesWanted() ? standard : null), out, err, Arguments.exact(args));
+            code = run(new KvMain(isOutputRedirected() ? standard : null), out, err, Arguments.exact(args));
         } catch (IllegalArgumentException notText) {
             err.println("kv: " + notText.getMessage());
             code = ExitCode.USAGE;
         }
         out.flush();
 
-        if (standard.failure().isPresent() && code == ExitCode.DONE) {
+        if (standard.failure().isPresent() && code == ExitCode.OK) {
             err.println("kv: " + standard.failure().get().getMessage());
             code = ExitCode.FAILED;
         }
@@ -115,11 +115,12 @@ public final class KvMain implements Runnable, BinaryOutput {
 
     static int run(KvMain main, PrintWriter out, PrintWriter err, String... args) {
         CommandLine kv = new CommandLine(main);
-        Class<?> asked = args.length == 0 ? null : COMMANDS.get(args[0]);
-        if (asked == null || asked == CommandLine.HelpCommand.class) {
+        Class<?> requested = args.length == 0 ? null : COMMANDS.get(args[0]);
+        if (requested == null || requested == CommandLine.HelpCommand.class) {
             COMMANDS.forEach(kv::addSubcommand);
         } else {
-            kv.addSubcommand(args[0], asked); // Registering all subcommands would take longer than most commands run.
+            kv.addSubcommand(
+                    args[0], requested); // Registering all subcommands would take longer than most commands run.
         }
         kv.setExpandAtFiles(false); // An argument such as @name is a literal value, not a file.
         kv.setOut(out);

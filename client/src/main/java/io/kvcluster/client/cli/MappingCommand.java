@@ -44,7 +44,7 @@ final class MappingCommand implements Callable<Integer> {
                 case KvClient.Answer.Failed(String reason, String message) ->
                     throw new Errors.CommandFailure(ExitCode.FAILED, connection.unreachable(message, reason));
             }
-            return ExitCode.DONE;
+            return ExitCode.OK;
         }
     }
 

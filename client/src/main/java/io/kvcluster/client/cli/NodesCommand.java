@@ -36,7 +36,7 @@ final class NodesCommand implements Callable<Integer> {
             } else {
                 output.hint("Reported by " + nodes.getAsked() + ".");
             }
-            return ExitCode.DONE;
+            return ExitCode.OK;
         }
     }
 

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 
 /** A client of the operator's HTTP API. The operator's error messages are passed on unchanged. */
 final class OperatorHttp {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Address operator;
 
@@ -37,21 +37,20 @@ final class OperatorHttp {
     }
 
     JsonNode get(String path, Map<String, String> query) throws InterruptedException {
-        String asked = query.entrySet().stream()
+        String queryString = query.entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + URLEncoder.encode(entry.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
-        URI uri = URI.create("http://" + operator + path + (asked.isEmpty() ? "" : "?" + asked));
-        HttpRequest request =
-                HttpRequest.newBuilder(uri).timeout(PATIENCE).GET().build();
-        try (HttpClient http = HttpClient.newBuilder().connectTimeout(PATIENCE).build()) {
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            JsonNode body = parsed(answer);
-            if (answer.statusCode() == HttpURLConnection.HTTP_OK) {
+        URI uri = URI.create("http://" + operator + path + (queryString.isEmpty() ? "" : "?" + queryString));
+        HttpRequest request = HttpRequest.newBuilder(uri).timeout(TIMEOUT).GET().build();
+        try (HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build()) {
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            JsonNode body = parsed(response);
+            if (response.statusCode() == HttpURLConnection.HTTP_OK) {
                 return body;
             }
             throw new CommandFailure(
-                    answer.statusCode() == HttpURLConnection.HTTP_BAD_REQUEST ? ExitCode.USAGE : ExitCode.FAILED,
-                    body.path("detail").asText("the operator returned HTTP " + answer.statusCode()));
+                    response.statusCode() == HttpURLConnection.HTTP_BAD_REQUEST ? ExitCode.USAGE : ExitCode.FAILED,
+                    body.path("detail").asText("the operator returned HTTP " + response.statusCode()));
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILED,
@@ -60,13 +59,13 @@ final class OperatorHttp {
         }
     }
 
-    private JsonNode parsed(HttpResponse<String> answer) {
+    private JsonNode parsed(HttpResponse<String> response) {
         try {
-            return Output.JSON.readTree(answer.body());
+            return Output.JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
             throw new CommandFailure(
                     ExitCode.FAILED,
-                    "the server at " + operator + " is not a kvcluster operator: HTTP " + answer.statusCode());
+                    "the server at " + operator + " is not a kvcluster operator: HTTP " + response.statusCode());
         }
     }
 }

@@ -22,7 +22,7 @@ final class Outcomes {
 
     static int exitCode(Outcome outcome) {
         return switch (outcome) {
-            case GetOutcome.Found _, WriteOutcome.Applied _ -> ExitCode.DONE;
+            case GetOutcome.Found _, WriteOutcome.Applied _ -> ExitCode.OK;
             case GetOutcome.NotFound _, GetOutcome.Failed _, WriteOutcome.NotApplied _ -> ExitCode.FAILED;
             case WriteOutcome.Unknown _ -> ExitCode.UNKNOWN;
         };
@@ -42,14 +42,14 @@ final class Outcomes {
             case GetOutcome.NotFound(ByteString context) ->
                 json.put("outcome", "not-found").put("context", base64(context));
             case GetOutcome.Failed(String reason, String message, boolean retryable) ->
-                refused(json, "failed", reason, message).put("retryable", retryable);
+                putFailure(json, "failed", reason, message).put("retryable", retryable);
             case WriteOutcome.Applied(long version, ByteString context, ServedBy servedBy) -> {
                 json.put("outcome", "applied").put("version", version).put("context", base64(context));
                 served(json, servedBy);
             }
             case WriteOutcome.NotApplied(String reason, String message, boolean retryable) ->
-                refused(json, "not-applied", reason, message).put("retryable", retryable);
-            case WriteOutcome.Unknown(String reason, String message) -> refused(json, "unknown", reason, message);
+                putFailure(json, "not-applied", reason, message).put("retryable", retryable);
+            case WriteOutcome.Unknown(String reason, String message) -> putFailure(json, "unknown", reason, message);
         }
         return json;
     }
@@ -57,14 +57,14 @@ final class Outcomes {
     /** Prints the outcome of a conditional write and returns the exit code. */
     static int print(
             Output output,
-            String what,
+            String operation,
             ByteString key,
             Condition condition,
             ConditionalOutcome outcome,
             ExitCodeOption exitCodes) {
         switch (outcome) {
             case ConditionalOutcome.Ended(WriteOutcome ended) -> {
-                print(output, what, key, ended);
+                print(output, operation, key, ended);
                 return exitCode(ended);
             }
             case ConditionalOutcome.Mismatch(long version) -> {
@@ -75,8 +75,8 @@ final class Outcomes {
                         .put("version", version)
                         .put("retryable", false);
                 output.result(json, out -> {});
-                if (output.isForPeople()) {
-                    output.complain(what + " '" + KeyText.of(key) + "' was not applied: the key "
+                if (output.isHumanReadable()) {
+                    output.error(operation + " '" + KeyText.of(key) + "' was not applied: the key "
                             + (version == 0 ? "has no value" : "has version " + Long.toUnsignedString(version))
                             + " [VERSION_MISMATCH]");
                 }
@@ -91,7 +91,7 @@ final class Outcomes {
         if (condition instanceof Condition.Version(long expected)
                 && Math.abs(expected - version) <= Math.ulp((double) version)
                 && isRounded(expected)) {
-            output.complain("version " + expected
+            output.error("version " + expected
                     + " looks like a rounded JSON number. Read .versionString instead of .version");
         }
     }
@@ -111,12 +111,12 @@ final class Outcomes {
         return json;
     }
 
-    static void print(Output output, String what, ByteString key, WriteOutcome outcome) {
+    static void print(Output output, String operation, ByteString key, WriteOutcome outcome) {
         output.result(json(key, outcome), out -> {
             if (outcome instanceof WriteOutcome.Applied applied) {
                 out.printf(
                         "%s '%s' applied: version %d, %s, %d replicas, by %s%n",
-                        what,
+                        operation,
                         KeyText.of(key),
                         applied.version(),
                         applied.servedBy().level().label(),
@@ -124,26 +124,26 @@ final class Outcomes {
                         applied.servedBy().node());
             }
         });
-        if (output.isForPeople()) {
-            complain(output, what, key, outcome);
+        if (output.isHumanReadable()) {
+            printError(output, operation, key, outcome);
         }
     }
 
     /** Prints the error and a remedy if the operation failed or found no value. */
-    static void complain(Output output, String what, ByteString key, Outcome outcome) {
+    static void printError(Output output, String operation, ByteString key, Outcome outcome) {
         String name = KeyText.of(key);
         switch (outcome) {
             case GetOutcome.Found _, WriteOutcome.Applied _ -> {}
-            case GetOutcome.NotFound _ -> output.complain("key '" + name + "' has no value");
+            case GetOutcome.NotFound _ -> output.error("key '" + name + "' has no value");
             case GetOutcome.Failed(String reason, String message, boolean retryable) ->
-                output.complain("could not read '" + name + "': " + message + " [" + reason + "]" + next(retryable));
+                output.error("could not read '" + name + "': " + message + " [" + reason + "]" + retryHint(retryable));
             case WriteOutcome.NotApplied(String reason, String message, boolean retryable) ->
-                output.complain(
-                        what + " '" + name + "' was not applied: " + message + " [" + reason + "]" + next(retryable));
+                output.error(operation + " '" + name + "' was not applied: " + message + " [" + reason + "]"
+                        + retryHint(retryable));
             case WriteOutcome.Unknown(String reason, String message) ->
-                output.complain(
-                        what + " '" + name + "' has an unknown outcome: it may have been applied, or may still be. "
-                                + message + " [" + reason + "]\nCheck with: kv get -c quorum " + name);
+                output.error(operation + " '" + name
+                        + "' has an unknown outcome: it may have been applied, or may still be. " + message + " ["
+                        + reason + "]\nCheck with: kv get -c quorum " + name);
         }
     }
 
@@ -158,7 +158,7 @@ final class Outcomes {
         }
     }
 
-    private static String next(boolean retryable) {
+    private static String retryHint(boolean retryable) {
         return retryable ? "\nThe error is temporary: retry, or check kv status" : "";
     }
 
@@ -177,7 +177,7 @@ final class Outcomes {
         json.put("consistency", by.level().label()).put("node", by.node()).put("replicas", by.replicas());
     }
 
-    private static ObjectNode refused(ObjectNode json, String outcome, String reason, String message) {
+    private static ObjectNode putFailure(ObjectNode json, String outcome, String reason, String message) {
         return json.put("outcome", outcome).put("reason", reason).put("message", message);
     }
 

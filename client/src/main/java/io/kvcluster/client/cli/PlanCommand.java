@@ -81,7 +81,7 @@ final class PlanCommand implements Callable<Integer> {
         output.result(plan, out -> print(plan, out));
         output.hint("Nothing was changed. To apply the plan, update the KvCluster: kubectl scale kvc "
                 + plan.path("cluster").asText() + " --replicas=N, or kubectl edit");
-        return ExitCode.DONE;
+        return ExitCode.OK;
     }
 
     private static void put(Map<String, String> change, String name, @Nullable Object value) {

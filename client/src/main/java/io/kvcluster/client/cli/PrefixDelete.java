@@ -44,7 +44,7 @@ final class PrefixDelete {
         for (KeyPage page = page(ByteString.EMPTY); ; page = page(page.next())) {
             count += page.keys().size();
             for (ByteString key : page.keys()) {
-                if (output.isForPeople()) {
+                if (output.isHumanReadable()) {
                     output.out().println(onOneLine(key));
                 } else {
                     KeyText.write(keys.addObject(), key);
@@ -56,7 +56,7 @@ final class PrefixDelete {
         }
         output.result(json.put("count", count), _ -> {});
         output.hint(Units.count(count) + " keys would be deleted. Nothing was changed.");
-        return ExitCode.DONE;
+        return ExitCode.OK;
     }
 
     private static String onOneLine(ByteString key) {
@@ -83,16 +83,16 @@ final class PrefixDelete {
                 Output.object().put("deleted", deleted).put("failed", failed).put("unknown", unknown),
                 out -> out.println(Units.count(deleted) + " keys deleted"));
         if (failed + unknown == 0) {
-            return ExitCode.DONE;
+            return ExitCode.OK;
         }
-        output.complain("stopped after " + failed + " failed deletes and " + unknown + " with an unknown outcome"
+        output.error("stopped after " + failed + " failed deletes and " + unknown + " with an unknown outcome"
                 + (retryable ? ". Run the command again to continue" : ""));
         return unknown > 0 ? ExitCode.UNKNOWN : ExitCode.FAILED;
     }
 
     private void count(ByteString key, WriteOutcome outcome) {
         if (failed + unknown == 0) {
-            Outcomes.complain(output, "delete of", key, outcome);
+            Outcomes.printError(output, "delete of", key, outcome);
         }
         switch (outcome) {
             case WriteOutcome.Applied _ -> deleted++;

@@ -74,7 +74,7 @@ final class PutCommand implements Callable<Integer> {
     private @Nullable Duration ttl;
 
     @ArgGroup
-    private @Nullable ConditionOptions only;
+    private @Nullable ConditionOptions conditionOptions;
 
     @Override
     public Integer call() throws IOException {
@@ -82,8 +82,8 @@ final class PutCommand implements Callable<Integer> {
         ByteString bytes = bytes();
         RequestOptions options =
                 connection.options(consistency.level()).after(ByteString.copyFrom(Outcomes.bytes(context, true)));
-        options = lasting(options);
-        Condition condition = only == null ? null : only.condition();
+        options = withTtl(options);
+        Condition condition = conditionOptions == null ? null : conditionOptions.condition();
         try (KvClient client = connection.open()) {
             if (condition != null) {
                 return Outcomes.print(
@@ -95,23 +95,23 @@ final class PutCommand implements Callable<Integer> {
         }
     }
 
-    private RequestOptions lasting(RequestOptions options) {
-        Duration asked = ttl;
-        if (asked == null) {
+    private RequestOptions withTtl(RequestOptions options) {
+        Duration requested = ttl;
+        if (requested == null) {
             return options;
         }
         try {
-            return options.lasting(positive(asked));
+            return options.lasting(positive(requested));
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), "--ttl: " + wrong.getMessage());
         }
     }
 
-    private static Duration positive(Duration asked) {
-        if (asked.isZero()) {
+    private static Duration positive(Duration requested) {
+        if (requested.isZero()) {
             throw new IllegalArgumentException("ttl is 0, but must be between 1 ms and ten years");
         }
-        return asked;
+        return requested;
     }
 
     private ByteString bytes() throws IOException {

@@ -79,9 +79,9 @@ final class RepairCommand implements Callable<Integer> {
                 return cancel(client, cluster);
             }
             RepairRun run = new RepairRun(client, cluster.nodes(), connection.timeout(), partitions, full);
-            run.begin();
+            run.start();
             if (noWait) {
-                return begun(cluster, run);
+                return reportStarted(cluster, run);
             }
             long begin = System.nanoTime();
             try (ProgressLine _ = ProgressLine.start(output.err(), () -> line(run))) {
@@ -92,7 +92,7 @@ final class RepairCommand implements Callable<Integer> {
     }
 
     private int cancel(KvClient client, ClusterView cluster) {
-        var answers = RepairRun.ask(
+        var answers = RepairRun.sendToLiveNodes(
                 client,
                 cluster.nodes(),
                 connection.timeout(),
@@ -107,32 +107,32 @@ final class RepairCommand implements Callable<Integer> {
                 json,
                 out -> out.printf("cancelled on %d of %d nodes%n", answers.size() - silent.size(), answers.size()));
         output.hint("Background repair will still fix replicas that differ. See: kv status");
-        return silent.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+        return silent.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private int begun(ClusterView cluster, RepairRun run) {
-        int nodes = cluster.nodes().size() - run.left().size();
+    private int reportStarted(ClusterView cluster, RepairRun run) {
+        int nodes = cluster.nodes().size() - run.skippedNodes().size();
         ObjectNode json = Output.object().put("begunOn", nodes);
-        json.set("left", Output.JSON.valueToTree(run.left()));
+        json.set("left", Output.JSON.valueToTree(run.skippedNodes()));
         output.result(
                 json,
                 out -> out.printf(
                         "started on %d of %d nodes%n", nodes, cluster.nodes().size()));
-        run.left().forEach((name, why) -> output.complain(name + " was skipped: " + why));
+        run.skippedNodes().forEach((name, why) -> output.error(name + " was skipped: " + why));
         output.hint("To follow the repair: kv status. To stop it: kv repair --cancel");
-        return run.left().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+        return run.skippedNodes().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private void await(RepairRun run, long begin) throws InterruptedException {
         run.refresh();
-        while (!run.isOver() && System.nanoTime() - begin < limit.toNanos()) {
+        while (!run.isFinished() && System.nanoTime() - begin < limit.toNanos()) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             run.refresh();
         }
     }
 
     private String line(RepairRun run) {
-        RepairOverview now = run.now();
+        RepairOverview now = run.current();
         RepairRun.Pairs pairs = run.pairs();
         String exchanged = pairs.done() + " of " + pairs.all() + " replica pairs done";
         if (!now.scrubbing()) {
@@ -148,47 +148,48 @@ final class RepairCommand implements Callable<Integer> {
     }
 
     private int report(RepairRun run, Duration elapsed) {
-        boolean whole =
-                run.isOver() && run.left().isEmpty() && run.notScrubbed().isEmpty();
+        boolean complete = run.isFinished()
+                && run.skippedNodes().isEmpty()
+                && run.notScrubbed().isEmpty();
         Set<Integer> differing = run.differing();
-        output.result(json(run, elapsed, whole, differing), out -> print(run, elapsed, differing, out));
-        run.left().forEach((name, why) -> output.complain(name + " was skipped: " + why));
-        run.notScrubbed().forEach(name -> output.complain(name + " did not finish its scrub; it may have restarted"));
-        if (!run.isOver()) {
+        output.result(json(run, elapsed, complete, differing), out -> print(run, elapsed, differing, out));
+        run.skippedNodes().forEach((name, why) -> output.error(name + " was skipped: " + why));
+        run.notScrubbed().forEach(name -> output.error(name + " did not finish its scrub; it may have restarted"));
+        if (!run.isFinished()) {
             RepairRun.Pairs pairs = run.pairs();
-            output.complain(
+            output.error(
                     "the repair did not finish within " + Units.duration(limit) + ": " + (pairs.all() - pairs.done())
-                            + " replica pairs remain, and " + run.now().sum(RepairStatus::getDamagedRecords)
+                            + " replica pairs remain, and " + run.current().sum(RepairStatus::getDamagedRecords)
                             + " damaged records await repair. The repair continues in the background.");
         }
-        if (!whole) {
+        if (!complete) {
             output.hint(
                     "Check kv nodes for members that are down and kv status for progress, then run kv repair again.");
         } else if (!differing.isEmpty()) {
             output.hint(
                     "Writes in flight cause brief differences. If the replicas still differ without writes, run kv repair --full");
         }
-        return whole ? ExitCode.DONE : ExitCode.FAILED;
+        return complete ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private ObjectNode json(RepairRun run, Duration elapsed, boolean whole, Set<Integer> differing) {
+    private ObjectNode json(RepairRun run, Duration elapsed, boolean complete, Set<Integer> differing) {
         ObjectNode json = Output.object();
-        json.put("complete", whole).put("full", full).put("seconds", elapsed.toMillis() / 1e3);
+        json.put("complete", complete).put("full", full).put("seconds", elapsed.toMillis() / 1e3);
         json.put("partitions", run.partitions()).put("partitionsThatDiffer", differing.size());
         ArrayNode nodes = json.putArray("nodes");
-        run.now().told().forEach((name, told) -> {
-            RepairRun.Done done = run.done(name);
+        run.current().responses().forEach((name, told) -> {
+            RepairRun.NodeWork done = run.workOf(name);
             ScrubStatus scrub = told.getRepair().getScrub();
             ObjectNode node = nodes.addObject();
-            node.put("name", name).put("exchanges", done.exchanges()).put("keysRepaired", done.keys());
+            node.put("name", name).put("exchanges", done.sessions()).put("keysRepaired", done.keys());
             node.put("bytesMoved", done.bytes())
                     .put("repairedUpToEpochMillis", told.getRepair().getRepairedUpToEpochMillis());
             if (full) {
                 node.put("recordsRead", scrub.getRecords()).put("bytesRead", scrub.getBytes());
-                node.put("damaged", scrub.getDamaged()).put("damagedRepaired", done.written());
+                node.put("damaged", scrub.getDamaged()).put("damagedRepaired", done.restored());
             }
         });
-        json.set("left", Output.JSON.valueToTree(run.left()));
+        json.set("left", Output.JSON.valueToTree(run.skippedNodes()));
         return json;
     }
 
@@ -205,8 +206,8 @@ final class RepairCommand implements Callable<Integer> {
                         "+MOVED",
                         "EQUAL UP TO")
                 : new Table("NODE", "+EXCHANGES", "+KEYS", "+MOVED", "EQUAL UP TO");
-        run.now().told().forEach((name, told) -> {
-            RepairRun.Done done = run.done(name);
+        run.current().responses().forEach((name, told) -> {
+            RepairRun.NodeWork done = run.workOf(name);
             ScrubStatus scrub = told.getRepair().getScrub();
             String upTo = RepairOverview.ago(told.getRepair().getRepairedUpToEpochMillis());
             if (full) {
@@ -215,14 +216,14 @@ final class RepairCommand implements Callable<Integer> {
                         Units.count(scrub.getRecords()),
                         Units.bytes(scrub.getBytes()),
                         Units.count(scrub.getDamaged()),
-                        Units.count(done.written()),
-                        Units.count(done.exchanges()),
+                        Units.count(done.restored()),
+                        Units.count(done.sessions()),
                         Units.count(done.keys()),
                         Units.bytes(done.bytes()),
                         upTo);
             } else {
                 table.row(
-                        name, Units.count(done.exchanges()), Units.count(done.keys()), Units.bytes(done.bytes()), upTo);
+                        name, Units.count(done.sessions()), Units.count(done.keys()), Units.bytes(done.bytes()), upTo);
             }
         });
         table.print(out);

@@ -20,21 +20,21 @@ import java.util.function.ToLongFunction;
 /**
  * The repair status of all nodes that are up.
  *
- * @param told the responses by node name
- * @param silent the error for each node that did not respond, by node name
+ * @param responses the responses by node name
+ * @param failures the error for each node that did not respond, by node name
  */
-record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> silent) {
+record RepairOverview(Map<String, GetRepairResponse> responses, Map<String, String> failures) {
 
     /** Queries all nodes that are up, in parallel. */
     static RepairOverview of(KvClient client, List<NodeView> nodes, Duration timeout, boolean withPartitions) {
         Repairs repairs = new Repairs(client, timeout);
         RepairOverview overview = new RepairOverview(new LinkedHashMap<>(), new LinkedHashMap<>());
-        ClusterQueries.askAllUp(nodes, storeId -> repairs.look(storeId, withPartitions))
+        ClusterQueries.queryLiveNodes(nodes, storeId -> repairs.look(storeId, withPartitions))
                 .forEach((name, answer) -> {
                     switch (answer) {
-                        case KvClient.Answer.Got(GetRepairResponse response) -> overview.told.put(name, response);
+                        case KvClient.Answer.Got(GetRepairResponse response) -> overview.responses.put(name, response);
                         case KvClient.Answer.Failed(String reason, String message) ->
-                            overview.silent.put(name, message + " [" + reason + "]");
+                            overview.failures.put(name, message + " [" + reason + "]");
                     }
                 });
         return overview;
@@ -42,19 +42,21 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
 
     /** Returns a node's status, with all fields zero if the node did not respond. */
     RepairStatus status(String name) {
-        return told.getOrDefault(name, GetRepairResponse.getDefaultInstance()).getRepair();
+        return responses
+                .getOrDefault(name, GetRepairResponse.getDefaultInstance())
+                .getRepair();
     }
 
-    long sum(ToLongFunction<RepairStatus> figure) {
-        return told.values().stream()
+    long sum(ToLongFunction<RepairStatus> counter) {
+        return responses.values().stream()
                 .map(GetRepairResponse::getRepair)
-                .mapToLong(figure)
+                .mapToLong(counter)
                 .sum();
     }
 
     /** Returns the earliest time that any node reports. The result is 0 (unknown) if any node reports 0. */
     private long oldest(ToLongFunction<RepairStatus> millis) {
-        return told.values().stream()
+        return responses.values().stream()
                 .map(GetRepairResponse::getRepair)
                 .mapToLong(millis)
                 .min()
@@ -63,7 +65,7 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
 
     /** Returns the time of the oldest hint in epoch milliseconds, or 0 if there are no hints. */
     private long oldestHintMillis() {
-        return told.values().stream()
+        return responses.values().stream()
                 .mapToLong(node -> node.getRepair().getOldestHintEpochMillis())
                 .filter(millis -> millis > 0)
                 .min()
@@ -71,8 +73,8 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
     }
 
     /** Sums a scrub counter over all nodes. */
-    long scrub(ToLongFunction<ScrubStatus> figure) {
-        return sum(status -> figure.applyAsLong(status.getScrub()));
+    long scrub(ToLongFunction<ScrubStatus> counter) {
+        return sum(status -> counter.applyAsLong(status.getScrub()));
     }
 
     boolean scrubbing() {
@@ -104,14 +106,14 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
                 .put("records", scrub(ScrubStatus::getRecords))
                 .put("bytes", scrub(ScrubStatus::getBytes))
                 .put("damaged", scrub(ScrubStatus::getDamaged));
-        json.set("silent", Output.JSON.valueToTree(new ArrayList<>(silent.keySet())));
+        json.set("silent", Output.JSON.valueToTree(new ArrayList<>(failures.keySet())));
         return json;
     }
 
     /** Prints the repair section of {@code kv status}. */
     void print(PrintWriter out) {
-        if (told.isEmpty()) {
-            out.println("repair       no node responded: " + String.join("; ", silent.values()));
+        if (responses.isEmpty()) {
+            out.println("repair       no node responded: " + String.join("; ", failures.values()));
             return;
         }
         out.printf(
@@ -120,7 +122,7 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
                 running(),
                 ago(oldest(RepairStatus::getOldestExchangeEpochMillis)),
                 equal(),
-                silent.isEmpty() ? "" : "; no response from " + String.join(", ", silent.keySet()));
+                failures.isEmpty() ? "" : "; no response from " + String.join(", ", failures.keySet()));
         out.printf(
                 "             since node start: %s sessions (%s failed), %s keys repaired, %s transferred; %s hints pending%s; %s tombstones%n",
                 Units.count(sum(RepairStatus::getExchangesEqual) + sum(RepairStatus::getExchangesRepaired)),
@@ -131,7 +133,7 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
                 oldestHintMillis() == 0 ? "" : ", the oldest from " + ago(oldestHintMillis()),
                 Units.count(sum(RepairStatus::getTombstones)));
         if (scrubbing() || scrub(ScrubStatus::getPartitionsDone) > 0) {
-            out.println("scrub        " + scrubbed());
+            out.println("scrub        " + scrubSummary());
         }
         long damaged = sum(RepairStatus::getDamagedRecords);
         long suspects = sum(RepairStatus::getSuspectPartitions);
@@ -159,7 +161,7 @@ record RepairOverview(Map<String, GetRepairResponse> told, Map<String, String> s
         return running == 0 ? "" : ", " + running + " repair sessions running";
     }
 
-    private String scrubbed() {
+    private String scrubSummary() {
         long left = scrub(ScrubStatus::getPartitionsLeft);
         long done = scrub(ScrubStatus::getPartitionsDone);
         return (left > 0 ? "running, " + done + " of " + (left + done) : Units.count(done)) + " partitions read, "

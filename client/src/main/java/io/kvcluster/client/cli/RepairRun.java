@@ -22,20 +22,20 @@ final class RepairRun {
     private final KvClient client;
     private final List<NodeView> nodes;
     private final Duration timeout;
-    private final Set<Integer> chosen;
+    private final Set<Integer> selected;
     private final boolean full;
     /** The nodes that do not take part, by name, with the reason. */
-    private final Map<String, String> left = new LinkedHashMap<>();
+    private final Map<String, String> skippedNodes = new LinkedHashMap<>();
 
     private RepairOverview before = new RepairOverview(Map.of(), Map.of());
-    private volatile RepairOverview now = before;
+    private volatile RepairOverview current = before;
 
-    /** @param chosen the partitions to repair; empty for all */
-    RepairRun(KvClient client, List<NodeView> nodes, Duration timeout, Set<Integer> chosen, boolean full) {
+    /** @param selected the partitions to repair; empty for all */
+    RepairRun(KvClient client, List<NodeView> nodes, Duration timeout, Set<Integer> selected, boolean full) {
         this.client = client;
         this.nodes = nodes;
         this.timeout = timeout;
-        this.chosen = new TreeSet<>(chosen);
+        this.selected = new TreeSet<>(selected);
         this.full = full;
     }
 
@@ -44,57 +44,57 @@ final class RepairRun {
      *
      * @throws IllegalArgumentException with the node's message if a partition number is invalid
      */
-    void begin() {
+    void start() {
         before = RepairOverview.of(client, nodes, timeout, false);
         RepairRequest request = RepairRequest.newBuilder()
-                .addAllPartitions(chosen)
+                .addAllPartitions(selected)
                 .setFull(full)
                 .build();
-        nodes.stream().filter(node -> !node.getUp()).forEach(node -> left.put(node.getName(), "it is down"));
-        ask(client, nodes, timeout, request).forEach((name, answer) -> {
+        nodes.stream().filter(node -> !node.getUp()).forEach(node -> skippedNodes.put(node.getName(), "it is down"));
+        sendToLiveNodes(client, nodes, timeout, request).forEach((name, answer) -> {
             if (answer instanceof KvClient.Answer.Failed(String reason, String message)) {
                 if (reason.equals("INVALID_PARAMETER")) {
                     throw new IllegalArgumentException(message);
                 }
-                left.put(name, message + " [" + reason + "]");
+                skippedNodes.put(name, message + " [" + reason + "]");
             }
         });
     }
 
     /** Sends the request to all nodes that are up, in parallel, and returns the responses by node name. */
-    static Map<String, KvClient.Answer<RepairResponse>> ask(
+    static Map<String, KvClient.Answer<RepairResponse>> sendToLiveNodes(
             KvClient client, List<NodeView> nodes, Duration timeout, RepairRequest request) {
         Repairs repairs = new Repairs(client, timeout);
-        return ClusterQueries.askAllUp(nodes, storeId -> repairs.start(storeId, request));
+        return ClusterQueries.queryLiveNodes(nodes, storeId -> repairs.start(storeId, request));
     }
 
     void refresh() {
-        now = RepairOverview.of(client, nodes, timeout, true);
+        current = RepairOverview.of(client, nodes, timeout, true);
     }
 
-    RepairOverview now() {
-        return now;
+    RepairOverview current() {
+        return current;
     }
 
-    Map<String, String> left() {
-        return left;
+    Map<String, String> skippedNodes() {
+        return skippedNodes;
     }
 
     private Set<String> members() {
         return nodes.stream()
-                .filter(node -> !left.containsKey(node.getName()))
+                .filter(node -> !skippedNodes.containsKey(node.getName()))
                 .map(NodeView::getStoreId)
                 .collect(Collectors.toSet());
     }
 
     private Stream<PartitionRepair> partitions(RepairOverview overview) {
-        return overview.told().values().stream()
+        return overview.responses().values().stream()
                 .flatMap(node -> node.getPartitionsList().stream())
-                .filter(this::isChosen);
+                .filter(this::isSelected);
     }
 
-    private boolean isChosen(PartitionRepair partition) {
-        return chosen.isEmpty() || chosen.contains(partition.getPartition());
+    private boolean isSelected(PartitionRepair partition) {
+        return selected.isEmpty() || selected.contains(partition.getPartition());
     }
 
     /**
@@ -108,7 +108,7 @@ final class RepairRun {
 
     Pairs pairs() {
         Set<String> members = members();
-        RepairOverview overview = now;
+        RepairOverview overview = current;
         long all = 0;
         long done = 0;
         for (PartitionRepair partition : partitions(overview).toList()) {
@@ -123,13 +123,14 @@ final class RepairRun {
     }
 
     /** Returns whether all participating nodes have responded and have no work left. */
-    boolean isOver() {
-        RepairOverview overview = now;
-        boolean told = nodes.stream()
+    boolean isFinished() {
+        RepairOverview overview = current;
+        boolean allResponded = nodes.stream()
                 .map(NodeView::getName)
-                .allMatch(name -> left.containsKey(name) || overview.told().containsKey(name));
+                .allMatch(name ->
+                        skippedNodes.containsKey(name) || overview.responses().containsKey(name));
         Pairs pairs = pairs();
-        return told
+        return allResponded
                 && pairs.done() == pairs.all()
                 && partitions(overview)
                         .noneMatch(partition -> partition.getScrubbing() || partition.getDamagedRecords() > 0);
@@ -140,10 +141,10 @@ final class RepairRun {
         if (!full) {
             return List.of();
         }
-        return now.told().entrySet().stream()
+        return current.responses().entrySet().stream()
                 .filter(node -> node.getValue().getRepair().getScrub().getPartitionsDone()
                         < node.getValue().getPartitionsList().stream()
-                                .filter(this::isChosen)
+                                .filter(this::isSelected)
                                 .count())
                 .map(Map.Entry::getKey)
                 .toList();
@@ -152,7 +153,7 @@ final class RepairRun {
     /** Returns the partitions whose replicas currently report different Merkle tree roots. */
     Set<Integer> differing() {
         Map<Integer, Set<Long>> roots = new TreeMap<>();
-        partitions(now)
+        partitions(current)
                 .filter(PartitionRepair::getTree)
                 .forEach(partition -> roots.computeIfAbsent(partition.getPartition(), _ -> new TreeSet<>())
                         .add(partition.getRoot()));
@@ -163,29 +164,29 @@ final class RepairRun {
     }
 
     long partitions() {
-        return partitions(now).map(PartitionRepair::getPartition).distinct().count();
+        return partitions(current).map(PartitionRepair::getPartition).distinct().count();
     }
 
     /** Returns a node's work since the repair started, or since the node restarted. */
-    Done done(String name) {
+    NodeWork workOf(String name) {
         RepairStatus then = before.status(name);
-        RepairStatus status = now.status(name);
-        return new Done(
-                since(
+        RepairStatus status = current.status(name);
+        return new NodeWork(
+                delta(
                         then.getExchangesEqual() + then.getExchangesRepaired(),
                         status.getExchangesEqual() + status.getExchangesRepaired()),
-                since(then.getKeysRepaired(), status.getKeysRepaired()),
-                since(then.getBytesMoved(), status.getBytesMoved()),
-                since(then.getDamagedRepaired(), status.getDamagedRepaired()));
+                delta(then.getKeysRepaired(), status.getKeysRepaired()),
+                delta(then.getBytesMoved(), status.getBytesMoved()),
+                delta(then.getDamagedRepaired(), status.getDamagedRepaired()));
     }
 
-    private static long since(long then, long now) {
+    private static long delta(long then, long now) {
         return now >= then ? now - then : now;
     }
 
     /**
      * @param bytes bytes sent and received by repair sessions and hinted handoff
-     * @param written damaged records that were restored
+     * @param restored damaged records that were restored
      */
-    record Done(long exchanges, long keys, long bytes, long written) {}
+    record NodeWork(long sessions, long keys, long bytes, long restored) {}
 }

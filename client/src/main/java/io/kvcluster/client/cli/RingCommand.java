@@ -31,7 +31,7 @@ final class RingCommand implements Callable<Integer> {
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     private static final List<String> COLOURS =
             List.of("fg(39)", "fg(208)", "fg(76)", "fg(170)", "fg(220)", "fg(51)", "fg(203)", "fg(141)");
-    private static final int CELLS_A_LINE = 64;
+    private static final int CELLS_PER_LINE = 64;
 
     @Mixin
     private ConnectionOptions connection;
@@ -46,7 +46,7 @@ final class RingCommand implements Callable<Integer> {
             JsonNode table = Output.JSON.readTree(RingJson.write(cluster.ring().table()));
             output.result(table, out -> print(cluster, out));
             output.hint("To find the replicas of a key: kv mapping KEY");
-            return ExitCode.DONE;
+            return ExitCode.OK;
         }
     }
 
@@ -59,9 +59,9 @@ final class RingCommand implements Callable<Integer> {
                 ring.epoch(),
                 ring.partitions(),
                 ring.replicas(0).size());
-        for (int from = 0; from < ring.partitions(); from += CELLS_A_LINE) {
+        for (int from = 0; from < ring.partitions(); from += CELLS_PER_LINE) {
             StringBuilder line = new StringBuilder(String.format("%5d  ", from));
-            for (int p = from; p < Math.min(ring.partitions(), from + CELLS_A_LINE); p++) {
+            for (int p = from; p < Math.min(ring.partitions(), from + CELLS_PER_LINE); p++) {
                 line.append(cell(cluster, p, ansi));
             }
             out.println(line);

@@ -39,7 +39,7 @@ final class StatusCommand implements Callable<Integer> {
             if (cluster.membersUp() < cluster.nodes().size()) {
                 output.hint("For details, run kv nodes and kubectl describe kvclusters");
             }
-            return cluster.withoutMajority() == 0 && cluster.withoutSpace() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+            return cluster.withoutMajority() == 0 && cluster.withoutSpace() == 0 ? ExitCode.OK : ExitCode.FAILED;
         }
     }
 
@@ -57,7 +57,7 @@ final class StatusCommand implements Callable<Integer> {
         json.put("partitionsWithoutMajority", cluster.withoutMajority());
         json.put("partitionsWithoutSpace", cluster.withoutSpace());
         json.set("diskFull", Output.JSON.valueToTree(cluster.fullDisks()));
-        json.put("asked", cluster.asked());
+        json.put("asked", cluster.reportedBy());
         json.set(
                 "down",
                 Output.JSON.valueToTree(cluster.nodes().stream()
@@ -70,7 +70,8 @@ final class StatusCommand implements Callable<Integer> {
 
     private void print(ClusterView cluster, PrintWriter out) {
         Ring ring = cluster.ring();
-        out.printf("cluster      %s, ring epoch %d, reported by %s%n", ring.cluster(), ring.epoch(), cluster.asked());
+        out.printf(
+                "cluster      %s, ring epoch %d, reported by %s%n", ring.cluster(), ring.epoch(), cluster.reportedBy());
         out.printf(
                 "members      %d of %d up%s%n",
                 cluster.membersUp(), cluster.nodes().size(), down(cluster));

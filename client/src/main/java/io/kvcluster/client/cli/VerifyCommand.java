@@ -115,7 +115,7 @@ final class VerifyCommand implements Callable<Integer> {
             findings = verifier.run(ring);
         }
         report(verifier, file, findings, Duration.ofNanos(System.nanoTime() - begin));
-        return verifier.wrong() + verifier.unreadable() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+        return verifier.wrong() + verifier.unreadable() == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private static String line(Verifier verifier, int keys, long nanos) {
@@ -129,7 +129,7 @@ final class VerifyCommand implements Callable<Integer> {
     private void report(Verifier verifier, AckFile file, List<Verifier.Finding> findings, Duration elapsed) {
         ObjectNode json = Output.object();
         json.put("acknowledged", file.keys().size()).put("reads", verifier.reads());
-        json.put("ended", verifier.ended());
+        json.put("ended", verifier.expired());
         json.put("wrong", verifier.wrong())
                 .put("unreadable", verifier.unreadable())
                 .put("seconds", elapsed.toMillis() / 1e3);

@@ -5,7 +5,7 @@ import java.util.List;
 /** A grouped bar chart. The bar of part {@code s} in group {@code i} has the height {@code values.get(s).get(i)}. */
 public record BarChart(
         String title, String yLabel, List<String> groups, List<String> parts, List<List<Double>> values) {
-    private static final double WIDEST = 64;
+    private static final double MAX_BAR_WIDTH = 64;
 
     public BarChart {
         groups = List.copyOf(groups);
@@ -34,10 +34,10 @@ public record BarChart(
         Scale y = Scale.linear(0, greatest, true, Canvas.BOTTOM, Canvas.TOP);
         canvas.yAxis(y, yLabel);
         canvas.xLine("");
-        double room = (Canvas.RIGHT - Canvas.LEFT) / Math.max(1, groups.size());
-        double width = Math.min(WIDEST, room * 0.7 / Math.max(1, parts.size()));
+        double groupWidth = (Canvas.RIGHT - Canvas.LEFT) / Math.max(1, groups.size());
+        double width = Math.min(MAX_BAR_WIDTH, groupWidth * 0.7 / Math.max(1, parts.size()));
         for (int group = 0; group < groups.size(); group++) {
-            double middle = Canvas.LEFT + room * (group + 0.5);
+            double middle = Canvas.LEFT + groupWidth * (group + 0.5);
             canvas.xTick(middle, groups.get(group));
             for (int part = 0; part < parts.size(); part++) {
                 bar(canvas, y, middle + (part - parts.size() / 2.0) * width, width, part, group);

@@ -11,7 +11,7 @@ import java.util.Locale;
  */
 public record LineChart(
         String title, String xLabel, String yLabel, boolean logarithmicY, List<XLabel> xLabels, List<Series> series) {
-    private static final int MOST_MARKED = 60;
+    private static final int MAX_MARKED_POINTS = 60;
 
     /** A labelled tick on the x axis. */
     public record XLabel(double at, String text) {}
@@ -63,7 +63,7 @@ public record LineChart(
         canvas.add(
                 "<polyline class=\"line\" stroke=\"%s\" points=\"%s\"/>",
                 colour, points.toString().strip());
-        if (line.x().size() > MOST_MARKED) {
+        if (line.x().size() > MAX_MARKED_POINTS) {
             return;
         }
         for (int i = 0; i < line.x().size(); i++) {

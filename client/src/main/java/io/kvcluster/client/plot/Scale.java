@@ -6,7 +6,7 @@ import java.util.Locale;
 
 /** Maps values to pixels along one axis and chooses round tick values. */
 final class Scale {
-    private static final int FEWEST_TICKS = 4;
+    private static final int MIN_TICKS = 4;
 
     private final boolean logarithmic;
     private final double low;
@@ -28,11 +28,11 @@ final class Scale {
      * @param from the pixel coordinate of the low end
      * @param to the pixel coordinate of the high end
      */
-    static Scale linear(double least, double greatest, boolean roundEnd, double from, double to) {
-        double span = greatest - least > 0 ? greatest - least : Math.max(1, Math.abs(greatest));
+    static Scale linear(double min, double max, boolean roundEnd, double from, double to) {
+        double span = max - min > 0 ? max - min : Math.max(1, Math.abs(max));
         double step = step(span);
-        double low = Math.floor(least / step + 1e-9) * step;
-        double high = roundEnd ? Math.ceil((least + span) / step - 1e-9) * step : least + span;
+        double low = Math.floor(min / step + 1e-9) * step;
+        double high = roundEnd ? Math.ceil((min + span) / step - 1e-9) * step : min + span;
         List<Double> ticks = new ArrayList<>();
         for (int i = 0; low + i * step <= high + step * 1e-6; i++) {
             ticks.add(low + i * step);
@@ -41,13 +41,13 @@ final class Scale {
     }
 
     /** The values must be positive. */
-    static Scale logarithmic(double least, double greatest, double from, double to) {
-        double low = round(least, false);
-        double high = round(greatest, true);
+    static Scale logarithmic(double min, double max, double from, double to) {
+        double low = round(min, false);
+        double high = round(max, true);
         if (high <= low) {
             high = low * 10;
         }
-        boolean decadesOnly = Math.log10(high / low) > FEWEST_TICKS;
+        boolean decadesOnly = Math.log10(high / low) > MIN_TICKS;
         List<Double> ticks = new ArrayList<>();
         for (int decade = (int) Math.floor(Math.log10(low)); Math.pow(10, decade) <= high * 1.0001; decade++) {
             for (int digit : decadesOnly ? new int[] {1} : new int[] {1, 2, 5}) {
@@ -86,7 +86,7 @@ final class Scale {
     }
 
     private static double step(double span) {
-        double rough = span / FEWEST_TICKS;
+        double rough = span / MIN_TICKS;
         double decade = Math.pow(10, Math.floor(Math.log10(rough)));
         double digit = rough / decade;
         return decade * (digit < 1.5 ? 1 : digit < 3.5 ? 2 : digit < 7.5 ? 5 : 10);

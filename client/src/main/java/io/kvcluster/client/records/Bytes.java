@@ -13,11 +13,11 @@ public final class Bytes {
     /**
      * Encodes text as UTF-8.
      *
-     * @param what describes the text in error messages
+     * @param description describes the text in error messages
      * @throws IllegalArgumentException if the text has an unpaired surrogate; replacing it could merge two different
      *     keys
      */
-    public static ByteString utf8(String text, String what) {
+    public static ByteString utf8(String text, String description) {
         try {
             return ByteString.copyFrom(StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text)));
         } catch (CharacterCodingException e) {
@@ -28,7 +28,7 @@ public final class Bytes {
             throw new IllegalArgumentException(
                     String.format(
                             "%s has the unpaired surrogate \\u%04x, which cannot be encoded as UTF-8. The text may have been truncated",
-                            what, (int) text.charAt(at)),
+                            description, (int) text.charAt(at)),
                     e);
         }
     }
@@ -38,13 +38,13 @@ public final class Bytes {
      *
      * @throws IllegalArgumentException if the text is not base64
      */
-    public static ByteString base64(String text, String what) {
+    public static ByteString base64(String text, String description) {
         try {
             boolean url = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
             return ByteString.copyFrom((url ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(text));
         } catch (IllegalArgumentException e) {
             String some = text.length() > 40 ? text.substring(0, 40) + "…" : text;
-            throw new IllegalArgumentException(what + " is not base64: \"" + some + "\"", e);
+            throw new IllegalArgumentException(description + " is not base64: \"" + some + "\"", e);
         }
     }
 

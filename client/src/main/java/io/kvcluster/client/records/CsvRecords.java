@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  */
 final class CsvRecords implements RecordSource {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
-    private static final int MOST_LINES_ABOVE = 20;
-    private static final int LONGEST_NAME = 256;
+    private static final int MAX_HEADER_LINE = 20;
+    private static final int MAX_NAME_LENGTH = 256;
     /** Column names are case-insensitive. */
     private static final Map<String, String> NAMES = Stream.of(
                     "key", "value", "ttl", "keyEncoding", "encoding", "expiresAt")
@@ -29,7 +29,7 @@ final class CsvRecords implements RecordSource {
     private char separator;
     private List<String> header = List.of();
     private long headerLine;
-    private final List<String> above = new ArrayList<>();
+    private final List<String> linesAboveHeader = new ArrayList<>();
     private long repeatedHeaders;
     private long firstRepeatedHeader;
     private long line;
@@ -39,13 +39,13 @@ final class CsvRecords implements RecordSource {
         this.rows = new CsvRows(text);
         this.options = options;
         String first = "";
-        while (header.isEmpty() && rows.hasNext() && rows.line() <= MOST_LINES_ABOVE) {
+        while (header.isEmpty() && rows.hasNext() && rows.line() <= MAX_HEADER_LINE) {
             headerLine = rows.line();
-            String candidate = rows.plain();
+            String candidate = rows.rawLine();
             first = first.isBlank() ? candidate : first;
             findHeader(candidate);
             if (header.isEmpty()) {
-                above.add(candidate);
+                linesAboveHeader.add(candidate);
             }
         }
         if (header.isEmpty() && !first.isBlank()) {
@@ -63,7 +63,9 @@ final class CsvRecords implements RecordSource {
                 separator = candidate;
                 header = names;
                 if (text.contains(candidate + " ") && !text.matches(".*" + Pattern.quote("" + candidate) + "[^ ].*")) {
-                    rows.spaced(); // The header has a space after each separator, as in "key, value".
+                    rows
+                            .skipSpacesAfterSeparators(); // The header has a space after each separator, as in "key,
+                                                          // value".
                 }
             }
         }
@@ -95,7 +97,7 @@ final class CsvRecords implements RecordSource {
     /** Tables that were concatenated repeat the header, often after a byte order mark. */
     private boolean skipsAsHeader(List<String> cells) throws IOException {
         List<String> names = cells.stream()
-                .map(cell -> cell.length() > LONGEST_NAME
+                .map(cell -> cell.length() > MAX_NAME_LENGTH
                         ? ""
                         : cell.replace("\uFEFF", "").replace("\"", "").strip())
                 .map(name -> NAMES.getOrDefault(name.toLowerCase(Locale.ROOT), name))
@@ -114,7 +116,7 @@ final class CsvRecords implements RecordSource {
     @Override
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        long skipped = above.stream()
+        long skipped = linesAboveHeader.stream()
                 .filter(text -> !text.startsWith("sep="))
                 .filter(text -> text.indexOf(separator) > 0)
                 .count();
@@ -130,23 +132,23 @@ final class CsvRecords implements RecordSource {
     }
 
     private Entry entry(List<String> cells) throws IOException {
-        RecordMembers members = new RecordMembers(line);
+        RecordFields members = new RecordFields(line);
         for (int i = 0; i < cells.size(); i++) {
             String name = i < header.size() ? header.get(i) : "";
             if (name.isEmpty() && !cells.get(i).isEmpty()) {
-                throw members.problem("\"" + cells.get(i) + "\" is in column " + (i + 1)
+                throw members.error("\"" + cells.get(i) + "\" is in column " + (i + 1)
                         + ", which has no name in the header (line " + headerLine
                         + "). Quote values that contain the separator");
             }
-            boolean there =
+            boolean present =
                     name.equals("key") || name.equals("value") || !cells.get(i).isEmpty();
-            if (there && !name.isEmpty()) {
-                members.put(name, new RecordMembers.Member(RecordMembers.Kind.TEXT, cells.get(i)));
+            if (present && !name.isEmpty()) {
+                members.put(name, new RecordFields.Field(RecordFields.Kind.TEXT, cells.get(i)));
             }
         }
         members.drop(options.ignored());
-        Entry entry = Form.PLAIN.entry(members, options);
-        members.refuseRest(true);
+        Entry entry = RecordSchema.PLAIN.entry(members, options);
+        members.rejectUnknownFields(true);
         return entry;
     }
 

@@ -11,12 +11,12 @@ final class CsvRows implements Closeable {
     /**
      * The maximum cell length. It exceeds the largest base64 value, and keeps an unclosed quote from exhausting memory.
      */
-    private static final int LONGEST = 4 << 20;
+    private static final int MAX_CELL_LENGTH = 4 << 20;
 
     private static final int END = -1;
 
     private final Reader in;
-    private boolean spaced;
+    private boolean skipsSpaces;
     private int next;
     private long line = 1;
 
@@ -35,12 +35,12 @@ final class CsvRows implements Closeable {
     }
 
     /** Skips spaces after separators in all following rows. */
-    void spaced() {
-        spaced = true;
+    void skipSpacesAfterSeparators() {
+        skipsSpaces = true;
     }
 
     /** Reads the next line without parsing it. */
-    String plain() throws IOException {
+    String rawLine() throws IOException {
         StringBuilder text = new StringBuilder();
         while (next != END && next != '\n' && next != '\r') {
             add(text, take());
@@ -53,16 +53,16 @@ final class CsvRows implements Closeable {
     List<String> row(char separator) throws IOException {
         List<String> cells = new ArrayList<>();
         do {
-            while (spaced && next == ' ' && !cells.isEmpty()) {
+            while (skipsSpaces && next == ' ' && !cells.isEmpty()) {
                 take();
             }
-            cells.add(next == '"' ? quoted(separator) : bare(separator));
+            cells.add(next == '"' ? quoted(separator) : unquoted(separator));
         } while (next == separator && take() == separator);
         endLine();
         return cells;
     }
 
-    private String bare(char separator) throws IOException {
+    private String unquoted(char separator) throws IOException {
         StringBuilder text = new StringBuilder();
         while (next != END && next != '\n' && next != '\r' && next != separator) {
             if (next == '"' && text.toString().isBlank()) {
@@ -78,7 +78,7 @@ final class CsvRows implements Closeable {
         long begin = line;
         StringBuilder text = new StringBuilder();
         take();
-        while (next != '"' || twice()) {
+        while (next != '"' || consumeQuote()) {
             if (next == END) {
                 throw new IOException("line " + begin + ": a quote begins here and is never closed");
             }
@@ -95,14 +95,14 @@ final class CsvRows implements Closeable {
     }
 
     /** Consumes a quote and returns whether another follows, which makes it an escaped quote. */
-    private boolean twice() throws IOException {
+    private boolean consumeQuote() throws IOException {
         take();
         return next == '"';
     }
 
     private void add(StringBuilder text, int character) throws IOException {
-        if (text.length() == LONGEST) {
-            throw new IOException("line " + line + ": a cell is longer than " + LONGEST + " characters");
+        if (text.length() == MAX_CELL_LENGTH) {
+            throw new IOException("line " + line + ": a cell is longer than " + MAX_CELL_LENGTH + " characters");
         }
         text.append((char) character);
     }

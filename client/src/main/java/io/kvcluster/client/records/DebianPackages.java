@@ -29,7 +29,7 @@ final class DebianPackages implements RecordSource {
     }
 
     /** Returns whether the input starts like a package index, without consuming it. */
-    static boolean begins(BufferedInputStream in) throws IOException {
+    static boolean matches(BufferedInputStream in) throws IOException {
         in.mark(BEGIN.length);
         boolean same = Arrays.equals(in.readNBytes(BEGIN.length), BEGIN);
         in.reset();

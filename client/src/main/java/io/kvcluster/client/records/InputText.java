@@ -20,8 +20,8 @@ import java.util.Optional;
  * could merge two different keys.
  */
 final class InputText extends Reader {
-    private static final int LOOK = 4;
-    private static final char MARK = '\ufeff';
+    private static final int PEEK_BYTES = 4;
+    private static final char BYTE_ORDER_MARK = '\ufeff';
 
     private final InputStream in;
     private final CharsetDecoder decoder;
@@ -30,7 +30,7 @@ final class InputText extends Reader {
     /** A ring buffer of recently read characters, for error messages. */
     private final char[] recent = new char[1 << 15];
 
-    private long given;
+    private long charsRead;
     private long line = 1;
     private boolean afterReturn;
     private boolean ended;
@@ -42,18 +42,19 @@ final class InputText extends Reader {
                 .onUnmappableCharacter(CodingErrorAction.REPORT);
     }
 
-    static InputText decode(BufferedInputStream in, Optional<Charset> said) throws IOException {
-        in.mark(LOOK);
-        byte[] begin = in.readNBytes(LOOK);
+    static InputText decode(BufferedInputStream in, Optional<Charset> requested) throws IOException {
+        in.mark(PEEK_BYTES);
+        byte[] begin = in.readNBytes(PEEK_BYTES);
         in.reset();
-        InputText text = new InputText(in, marked(begin).or(() -> said).orElseGet(() -> guessed(begin)));
-        while (text.fill() && text.chars.get(text.chars.position()) == MARK) {
+        InputText text =
+                new InputText(in, charsetFromMark(begin).or(() -> requested).orElseGet(() -> guessCharset(begin)));
+        while (text.fill() && text.chars.get(text.chars.position()) == BYTE_ORDER_MARK) {
             text.chars.get(); // Some programs write the byte order mark twice.
         }
         return text;
     }
 
-    private static Optional<Charset> marked(byte[] begin) {
+    private static Optional<Charset> charsetFromMark(byte[] begin) {
         String hex = HexFormat.of().formatHex(begin);
         if (hex.startsWith("efbbbf")) {
             return Optional.of(StandardCharsets.UTF_8);
@@ -68,7 +69,7 @@ final class InputText extends Reader {
     }
 
     /** Guesses the charset from zero bytes. Every supported format starts with two ASCII characters. */
-    private static Charset guessed(byte[] begin) {
+    private static Charset guessCharset(byte[] begin) {
         StringBuilder zeros = new StringBuilder();
         for (byte one : begin) {
             zeros.append(one == 0 ? '0' : 'x');
@@ -85,7 +86,7 @@ final class InputText extends Reader {
     /** Returns whether the first non-whitespace character opens an object or an array, without consuming it. */
     boolean beginsAsJson() throws IOException {
         int seen = 0;
-        while (seen < chars.remaining() || add()) {
+        while (seen < chars.remaining() || decodeMore()) {
             char first = chars.get(chars.position() + seen++);
             if (!Character.isWhitespace(first)) {
                 return first == '{' || first == '[';
@@ -101,19 +102,19 @@ final class InputText extends Reader {
         }
         int count = Math.min(length, chars.remaining());
         for (int i = 0; i < count; i++) {
-            into[offset + i] = give();
+            into[offset + i] = nextChar();
         }
         return count;
     }
 
     @Override
     public int read() throws IOException {
-        return fill() ? give() : -1;
+        return fill() ? nextChar() : -1;
     }
 
-    private char give() {
+    private char nextChar() {
         char next = chars.get();
-        recent[(int) (given++ % recent.length)] = next;
+        recent[(int) (charsRead++ % recent.length)] = next;
         return next;
     }
 
@@ -134,7 +135,7 @@ final class InputText extends Reader {
     }
 
     private boolean isKept(long offset) {
-        return offset >= 0 && offset < given && given - offset <= recent.length;
+        return offset >= 0 && offset < charsRead && charsRead - offset <= recent.length;
     }
 
     private char kept(long offset) {
@@ -143,11 +144,11 @@ final class InputText extends Reader {
 
     /** Returns whether a character is available, decoding more input if necessary. */
     private boolean fill() throws IOException {
-        return chars.hasRemaining() || add();
+        return chars.hasRemaining() || decodeMore();
     }
 
     /** Decodes more input into the buffer. Returns false at the end of the input or if the buffer is full. */
-    private boolean add() throws IOException {
+    private boolean decodeMore() throws IOException {
         int waiting = chars.remaining();
         while (chars.remaining() == waiting) {
             if (ended || waiting == chars.capacity()) {
@@ -156,21 +157,21 @@ final class InputText extends Reader {
             chars.compact();
             CoderResult result = decoder.decode(bytes, chars, false);
             chars.flip();
-            count(waiting);
+            countLines(waiting);
             if (chars.remaining() == waiting) {
                 if (result.isError()) {
-                    throw wrong(result.length());
+                    throw decodingError(result.length());
                 }
                 if (result.isOverflow()) {
                     return false;
                 }
-                more();
+                readMore();
             }
         }
         return true;
     }
 
-    private void more() throws IOException {
+    private void readMore() throws IOException {
         bytes.compact();
         int read = in.read(bytes.array(), bytes.position(), bytes.remaining());
         if (read >= 0) {
@@ -186,7 +187,7 @@ final class InputText extends Reader {
         }
     }
 
-    private void count(int from) {
+    private void countLines(int from) {
         for (int i = from; i < chars.limit(); i++) {
             char c = chars.get(i);
             if (c == '\r' || (c == '\n' && !afterReturn)) {
@@ -196,7 +197,7 @@ final class InputText extends Reader {
         }
     }
 
-    private IOException wrong(int length) {
+    private IOException decodingError(int length) {
         byte[] some = new byte[Math.min(length, bytes.remaining())];
         bytes.get(some);
         String hex = HexFormat.of().withUpperCase().formatHex(some);

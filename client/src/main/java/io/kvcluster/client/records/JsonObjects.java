@@ -31,7 +31,7 @@ final class JsonObjects implements Closeable {
     }
 
     /** @throws IOException if the input is not valid JSON or has a value that is not an object */
-    Optional<RecordMembers> next() throws IOException {
+    Optional<RecordFields> next() throws IOException {
         try {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 begin = parser.currentTokenLocation().getLineNr();
@@ -39,7 +39,7 @@ final class JsonObjects implements Closeable {
                     case START_ARRAY, END_ARRAY, END_OBJECT -> {}
                     case FIELD_NAME -> endOfEnvelope();
                     case START_OBJECT -> {
-                        RecordMembers members = members();
+                        RecordFields members = members();
                         if (!members.hasOnly(ENVELOPE) || !members.has("header")) {
                             return Optional.of(members);
                         }
@@ -51,7 +51,7 @@ final class JsonObjects implements Closeable {
             }
             return Optional.empty();
         } catch (JsonProcessingException e) {
-            throw new IOException(sentence(e), e);
+            throw new IOException(describeError(e), e);
         }
     }
 
@@ -59,15 +59,15 @@ final class JsonObjects implements Closeable {
      * Reads the fields of an object. For an etcd response, stops inside the {@code kvs} array and returns only an
      * envelope field.
      */
-    private RecordMembers members() throws IOException {
-        RecordMembers members = new RecordMembers(begin);
+    private RecordFields members() throws IOException {
+        RecordFields members = new RecordFields(begin);
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
             JsonToken value = parser.nextToken();
             if (name.equals("kvs") && value == JsonToken.START_ARRAY && members.hasOnly(ENVELOPE)) {
                 partial |= members.peek("more").equals("true");
                 members.drop(ENVELOPE);
-                members.put("header", new RecordMembers.Member(RecordMembers.Kind.OTHER, ""));
+                members.put("header", new RecordFields.Field(RecordFields.Kind.OTHER, ""));
                 return members;
             }
             members.put(name, member(parser, value));
@@ -75,13 +75,13 @@ final class JsonObjects implements Closeable {
         return members;
     }
 
-    private static RecordMembers.Member member(JsonParser parser, JsonToken value) throws IOException {
+    private static RecordFields.Field member(JsonParser parser, JsonToken value) throws IOException {
         return switch (value) {
-            case VALUE_STRING -> new RecordMembers.Member(RecordMembers.Kind.TEXT, parser.getText());
+            case VALUE_STRING -> new RecordFields.Field(RecordFields.Kind.TEXT, parser.getText());
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
-                new RecordMembers.Member(RecordMembers.Kind.NUMBER, parser.getText());
-            case VALUE_NULL -> new RecordMembers.Member(RecordMembers.Kind.NULL, "null");
-            default -> new RecordMembers.Member(RecordMembers.Kind.OTHER, compact(parser));
+                new RecordFields.Field(RecordFields.Kind.NUMBER, parser.getText());
+            case VALUE_NULL -> new RecordFields.Field(RecordFields.Kind.NULL, "null");
+            default -> new RecordFields.Field(RecordFields.Kind.OTHER, compact(parser));
         };
     }
 
@@ -104,21 +104,20 @@ final class JsonObjects implements Closeable {
     }
 
     /** Parses a field that must be an array of objects. */
-    static List<RecordMembers> nested(RecordMembers record, String name, RecordMembers.Member array)
-            throws IOException {
-        List<RecordMembers> objects = new ArrayList<>();
+    static List<RecordFields> nested(RecordFields record, String name, RecordFields.Field array) throws IOException {
+        List<RecordFields> objects = new ArrayList<>();
         try (JsonParser parser = JSON.createParser(array.text())) {
-            boolean isArray = array.kind() == RecordMembers.Kind.OTHER && parser.nextToken() == JsonToken.START_ARRAY;
+            boolean isArray = array.kind() == RecordFields.Kind.OTHER && parser.nextToken() == JsonToken.START_ARRAY;
             while (isArray && parser.nextToken() == JsonToken.START_OBJECT) {
-                RecordMembers members = new RecordMembers(record.line());
+                RecordFields members = new RecordFields(record.line());
                 while (parser.nextToken() == JsonToken.FIELD_NAME) {
                     members.put(parser.currentName(), member(parser, parser.nextToken()));
                 }
                 objects.add(members);
             }
             if (parser.currentToken() != JsonToken.END_ARRAY) {
-                throw record.problem(
-                        "\"" + name + "\" is " + RecordMembers.shown(array) + ", but must be an array of objects");
+                throw record.error(
+                        "\"" + name + "\" is " + RecordFields.abbreviate(array) + ", but must be an array of objects");
             }
         }
         return objects;
@@ -139,7 +138,7 @@ final class JsonObjects implements Closeable {
         }
     }
 
-    private String sentence(JsonProcessingException e) {
+    private String describeError(JsonProcessingException e) {
         JsonLocation at = e.getLocation();
         long line = at == null ? begin : at.getLineNr();
         boolean inside = parser.getParsingContext().inObject();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonRecords implements RecordSource {
     private final JsonObjects objects;
     private final ReadOptions options;
-    private @Nullable Form form;
+    private @Nullable RecordSchema form;
     private long line;
     private @Nullable String database;
     private boolean keysWithoutValues;
@@ -23,31 +23,31 @@ final class JsonRecords implements RecordSource {
         this.objects = new JsonObjects(text);
         this.options = options;
         this.form = switch (options.format()) {
-            case JSON, JSON_LINES -> Form.PLAIN;
-            case CONSUL -> Form.CONSUL;
-            case ETCD -> Form.ETCD;
-            case REDIS -> Form.REDIS;
+            case JSON, JSON_LINES -> RecordSchema.PLAIN;
+            case CONSUL -> RecordSchema.CONSUL;
+            case ETCD -> RecordSchema.ETCD;
+            case REDIS -> RecordSchema.REDIS;
             case AUTO, CSV, DEBIAN_PACKAGES -> null;
         };
     }
 
     @Override
     public Optional<Entry> next() throws IOException {
-        Optional<RecordMembers> next = objects.next();
+        Optional<RecordFields> next = objects.next();
         if (next.isEmpty()) {
-            refuseKeysAlone();
+            rejectKeysOnlyExport();
             return Optional.empty();
         }
-        RecordMembers members = next.get();
+        RecordFields members = next.get();
         boolean first = line == 0;
         line = members.line();
-        Form known = known(members);
-        if (known == Form.REDIS) {
-            refuseOtherDatabase(members);
+        RecordSchema known = detectSchema(members);
+        if (known == RecordSchema.REDIS) {
+            rejectOtherDatabase(members);
         }
         members.drop(options.ignored());
         Entry entry = known.entry(members, options);
-        members.refuseRest(true);
+        members.rejectUnknownFields(true);
         keysWithoutValues = entry.value().isEmpty() && (first || keysWithoutValues);
         valuesLookEncoded = (first || valuesLookEncoded) && isEncodedText(entry.value());
         hasValue |= !entry.value().isEmpty();
@@ -78,7 +78,7 @@ final class JsonRecords implements RecordSource {
         }
         if (valuesLookEncoded
                 && hasValue
-                && form == Form.PLAIN
+                && form == RecordSchema.PLAIN
                 && options.format() == InputFormat.AUTO
                 && options.values() == ReadOptions.Values.TEXT) {
             warnings.add(
@@ -88,31 +88,32 @@ final class JsonRecords implements RecordSource {
     }
 
     /** Rejects a dump of several Redis databases, which may contain the same key. */
-    private void refuseOtherDatabase(RecordMembers members) throws IOException {
-        String mine = members.peek("db");
-        if (database != null && !database.equals(mine)) {
-            throw members.problem("it belongs to database " + mine + ", but earlier records belong to database "
+    private void rejectOtherDatabase(RecordFields members) throws IOException {
+        String current = members.peek("db");
+        if (database != null && !database.equals(current)) {
+            throw members.error("it belongs to database " + current + ", but earlier records belong to database "
                     + database + ", so keys could collide. Dump and import each database separately");
         }
-        database = mine;
+        database = current;
     }
 
     /** Rejects an etcd export without values. etcdctl omits empty values, and all values with --keys-only. */
-    private void refuseKeysAlone() throws IOException {
-        if (form == Form.ETCD && keysWithoutValues && options.format() == InputFormat.AUTO) {
+    private void rejectKeysOnlyExport() throws IOException {
+        if (form == RecordSchema.ETCD && keysWithoutValues && options.format() == InputFormat.AUTO) {
             throw new IOException(
                     "no record has a value; the export may have been made with --keys-only. If all values are empty, use --format etcd");
         }
     }
 
-    private Form known(RecordMembers members) throws IOException {
-        Form before = form;
+    private RecordSchema detectSchema(RecordFields members) throws IOException {
+        RecordSchema before = form;
         if (before == null) {
-            before = Form.of(members);
+            before = RecordSchema.of(members);
             form = before;
-        } else if (options.format() == InputFormat.AUTO && Form.of(members) != before) {
-            throw members.problem("this looks like " + Form.of(members).words() + ", but earlier records look like "
-                    + before.words() + ". Import them separately, or set --format");
+        } else if (options.format() == InputFormat.AUTO && RecordSchema.of(members) != before) {
+            throw members.error(
+                    "this looks like " + RecordSchema.of(members).displayName() + ", but earlier records look like "
+                            + before.displayName() + ". Import them separately, or set --format");
         }
         return before;
     }
@@ -124,8 +125,8 @@ final class JsonRecords implements RecordSource {
 
     @Override
     public String form() {
-        Form known = form;
-        return "JSON" + (known == null ? "" : ", " + known.words());
+        RecordSchema known = form;
+        return "JSON" + (known == null ? "" : ", " + known.displayName());
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.Optional;
 /** Reads lines as raw bytes without the line feed, so that records do not depend on a charset. Not thread-safe. */
 final class Lines implements Closeable {
     /** The maximum line length. A value is at most 1 MiB, or a third more in base64. */
-    private static final int LONGEST = 4 << 20;
+    private static final int MAX_LINE_BYTES = 4 << 20;
 
     private final InputStream in;
     private long number;
@@ -32,8 +32,8 @@ final class Lines implements Closeable {
         number++;
         ByteArrayOutputStream line = new ByteArrayOutputStream(256);
         for (; read >= 0 && read != '\n'; read = in.read()) {
-            if (line.size() == LONGEST) {
-                throw new IOException("line " + number + " is longer than " + LONGEST + " bytes");
+            if (line.size() == MAX_LINE_BYTES) {
+                throw new IOException("line " + number + " is longer than " + MAX_LINE_BYTES + " bytes");
             }
             line.write(read);
         }

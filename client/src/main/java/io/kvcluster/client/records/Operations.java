@@ -16,15 +16,16 @@ public final class Operations {
     private Operations() {}
 
     /**
-     * @param most the maximum number of operations
+     * @param maxOperations the maximum number of operations
      * @throws IOException if an operation is invalid or there are too many
      */
-    public static List<BatchItem> read(InputStream in, String name, int most) throws IOException {
+    public static List<BatchItem> read(InputStream in, String name, int maxOperations) throws IOException {
         List<BatchItem> items = new ArrayList<>();
-        try (JsonObjects objects = new JsonObjects(InputText.decode(Unpacked.of(in, name), Optional.empty()))) {
-            for (Optional<RecordMembers> next = objects.next(); next.isPresent(); next = objects.next()) {
-                if (items.size() == most) {
-                    throw new IOException("more than " + most + " operations; for many puts use kv import");
+        try (JsonObjects objects =
+                new JsonObjects(InputText.decode(DecompressedInput.of(in, name), Optional.empty()))) {
+            for (Optional<RecordFields> next = objects.next(); next.isPresent(); next = objects.next()) {
+                if (items.size() == maxOperations) {
+                    throw new IOException("more than " + maxOperations + " operations; for many puts use kv import");
                 }
                 items.add(item(next.get()));
             }
@@ -32,25 +33,25 @@ public final class Operations {
         return items;
     }
 
-    private static BatchItem item(RecordMembers members) throws IOException {
+    private static BatchItem item(RecordFields members) throws IOException {
         String op = members.text("op");
         BatchItem item = switch (op) {
             case "put" -> {
-                Entry entry = Form.PLAIN.entry(members, ReadOptions.DEFAULT);
+                Entry entry = RecordSchema.PLAIN.entry(members, ReadOptions.DEFAULT);
                 if (entry.expiresAt().isPresent() || !entry.siblings().isEmpty()) {
-                    throw members.problem(
+                    throw members.error(
                             "a batch supports neither \"expiresAt\" nor \"siblings\"; use \"ttl\", or kv import");
                 }
                 yield new BatchItem.Put(entry.key(), entry.value(), ByteString.EMPTY, entry.ttl());
             }
-            case "get" -> new BatchItem.Get(Form.key(members));
-            case "delete" -> new BatchItem.Delete(Form.key(members));
-            default -> throw members.problem("op is '" + op + "', but must be get, put or delete");
+            case "get" -> new BatchItem.Get(RecordSchema.key(members));
+            case "delete" -> new BatchItem.Delete(RecordSchema.key(members));
+            default -> throw members.error("op is '" + op + "', but must be get, put or delete");
         };
         if (members.has("ifVersion") && !(item instanceof BatchItem.Get)) {
             item = new BatchItem.If(new Condition.Version(members.unsigned("ifVersion")), item);
         }
-        members.refuseRest(false);
+        members.rejectUnknownFields(false);
         return item;
     }
 }

@@ -32,9 +32,9 @@ public interface RecordSource extends Closeable {
      * @throws IOException if the format is not supported
      */
     static RecordSource open(InputStream in, String name, ReadOptions options) throws IOException {
-        BufferedInputStream plain = Unpacked.of(in, name);
+        BufferedInputStream plain = DecompressedInput.of(in, name);
         if (options.format() == InputFormat.DEBIAN_PACKAGES
-                || (options.format() == InputFormat.AUTO && DebianPackages.begins(plain))) {
+                || (options.format() == InputFormat.AUTO && DebianPackages.matches(plain))) {
             return new DebianPackages(plain);
         }
         InputText text = InputText.decode(plain, options.encoding());

@@ -2,8 +2,8 @@
  * Parsers for the input of {@code kv import} and {@code kv batch}.
  *
  * <p>{@link io.kvcluster.client.records.RecordSource#open} builds a pipeline: {@link
- * io.kvcluster.client.records.Unpacked} decompresses the file, {@link io.kvcluster.client.records.InputText} decodes
- * it, and a JSON, CSV or Debian reader produces records. A {@link io.kvcluster.client.records.Form} interprets the
+ * io.kvcluster.client.records.DecompressedInput} decompresses the file, {@link io.kvcluster.client.records.InputText} decodes
+ * it, and a JSON, CSV or Debian reader produces records. A {@link io.kvcluster.client.records.RecordSchema} interprets the
  * fields of each record.
  *
  * <p>Data that cannot be stored is rejected unless the user chooses to ignore it. Errors name the line, the value and

@@ -79,7 +79,7 @@ class BenchTest {
         assertThat(result.timeline()).hasSize(1);
         assertThat(result.timeline().getFirst().readsPerSecond() * result.seconds())
                 .isCloseTo(result.reads().operations(), within(1.0));
-        assertThat(result.behind()).isEmpty();
+        assertThat(result.backlog()).isEmpty();
         List<Latencies.Percentile> curve = result.reads().curve();
         assertThat(curve).isSortedAccordingTo(Comparator.comparingDouble(Latencies.Percentile::micros));
         assertThat(curve).contains(new Latencies.Percentile(50, result.reads().p50()));
@@ -92,7 +92,7 @@ class BenchTest {
         // What was due while measuring was answered or is told as behind; never is there more than was due since the
         // start.
         double due = 200 * result.seconds();
-        assertThat(result.operations() + result.behind().orElseThrow()).isGreaterThan((long) (0.9 * due));
+        assertThat(result.operations() + result.backlog().orElseThrow()).isGreaterThan((long) (0.9 * due));
         assertThat(cluster.nodes().stream().mapToLong(FakeNode::requests).sum() - 100)
                 .isLessThanOrEqualTo((long) (200 * (System.nanoTime() - begin) / 1e9) + 1);
         assertThat(result.failures()).isZero();
@@ -116,7 +116,7 @@ class BenchTest {
                 1);
         BenchResult result = new Bench(client, plan).run(_ -> {});
         assertThat(result.operations()).isZero();
-        assertThat(result.behind().orElseThrow()).isGreaterThan(50);
+        assertThat(result.backlog().orElseThrow()).isGreaterThan(50);
         assertThat(cluster.nodes().stream().mapToLong(FakeNode::requests).sum()).isGreaterThan(100);
     }
 

@@ -104,7 +104,7 @@ final class StartBench {
             load.start();
             for (long answered = 0; done.size() <= mostSeconds / INTERVAL_SECONDS; ) {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-                answered = operations.reads().answered() + operations.puts().answered();
+                answered = operations.reads().succeeded() + operations.puts().succeeded();
                 double seconds = (System.nanoTime() - begin) / 1e9;
                 boolean enough = mostOperations > 0 && answered >= mostOperations;
                 if (enough || seconds >= done.size() * INTERVAL_SECONDS) {

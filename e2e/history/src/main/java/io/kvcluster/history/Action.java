@@ -11,9 +11,9 @@ public sealed interface Action {
      * A write of a value that is unique for its key. A retried put is one operation, from the first attempt to the
      * last.
      *
-     * @param over the expected current value of a compare-and-set, or null for an unconditional put
+     * @param expected the expected current value of a compare-and-set, or null for an unconditional put
      */
-    record Put(String value, @Nullable String over) implements Action {
+    record Put(String value, @Nullable String expected) implements Action {
         public Put {
             Objects.requireNonNull(value, "value");
         }
@@ -30,8 +30,8 @@ public sealed interface Action {
     }
 
     /** Returns a compare-and-set. */
-    static Action replace(String over, String value) {
-        return new Put(value, over);
+    static Action compareAndSet(String expected, String value) {
+        return new Put(value, expected);
     }
 
     static Action delete() {

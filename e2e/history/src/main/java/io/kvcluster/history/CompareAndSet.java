@@ -28,26 +28,26 @@ public final class CompareAndSet implements HistoryCheck {
         List<Violation> violations = new ArrayList<>();
         List<Operation> joined = new ArrayList<>();
         history.byKey().forEach((key, operations) -> {
-            if (operations.stream().anyMatch(operation -> over(operation) != null)) {
-                OfKey one = new OfKey(operations);
-                violations.addAll(one.replacedTwice());
-                joined.addAll(one.joined());
+            if (operations.stream().anyMatch(operation -> expectedValue(operation) != null)) {
+                KeyHistory one = new KeyHistory(operations);
+                violations.addAll(one.findDoubleReplacements());
+                joined.addAll(one.mergeChains());
             }
         });
         return violations.isEmpty() ? linearizable.check(new History(joined)) : Verdict.of(history, violations);
     }
 
-    private static @Nullable String over(Operation operation) {
-        return operation.action() instanceof Action.Put put ? put.over() : null;
+    private static @Nullable String expectedValue(Operation operation) {
+        return operation.action() instanceof Action.Put put ? put.expected() : null;
     }
 
     /** One key's operations. */
-    private static final class OfKey {
+    private static final class KeyHistory {
         private final List<Operation> operations;
         /** Maps each value to the value that it replaced. */
         private final Map<String, String> replaced = new HashMap<>();
 
-        OfKey(List<Operation> operations) {
+        KeyHistory(List<Operation> operations) {
             this.operations = operations;
             Set<String> held = new HashSet<>(); // values that were read or whose put was acknowledged
             for (Operation operation : operations) {
@@ -59,8 +59,8 @@ public final class CompareAndSet implements HistoryCheck {
             }
             Map<String, String> over = new HashMap<>();
             for (Operation operation : operations) {
-                if (operation.action() instanceof Action.Put put && put.over() != null) {
-                    over.put(put.value(), put.over());
+                if (operation.action() instanceof Action.Put put && put.expected() != null) {
+                    over.put(put.value(), put.expected());
                 }
             }
             for (String each : List.copyOf(held)) {
@@ -72,7 +72,7 @@ public final class CompareAndSet implements HistoryCheck {
             }
         }
 
-        List<Violation> replacedTwice() {
+        List<Violation> findDoubleReplacements() {
             List<Violation> violations = new ArrayList<>();
             Map<String, Operation> by = new HashMap<>();
             for (Operation operation : operations) {
@@ -91,19 +91,19 @@ public final class CompareAndSet implements HistoryCheck {
         }
 
         /** Returns the operations with each chain of replacements merged into its first value. */
-        List<Operation> joined() {
+        List<Operation> mergeChains() {
             List<Operation> joined = new ArrayList<>();
             for (Operation operation : operations) {
                 switch (operation.outcome()) {
                     case Outcome.Found(String value) ->
-                        joined.add(with(operation, Action.get(), Outcome.found(first(value))));
+                        joined.add(with(operation, Action.get(), Outcome.found(chainStart(value))));
                     case Outcome.Absent _, Outcome.NotApplied _ -> joined.add(operation);
                     case Outcome.Applied _, Outcome.Unknown _ -> {
-                        String over = over(operation);
+                        String over = expectedValue(operation);
                         if (over == null) {
                             joined.add(operation);
                         } else if (operation.isAcknowledgedWrite()) {
-                            joined.add(with(operation, Action.get(), Outcome.found(first(over))));
+                            joined.add(with(operation, Action.get(), Outcome.found(chainStart(over))));
                         }
                     }
                 }
@@ -111,7 +111,7 @@ public final class CompareAndSet implements HistoryCheck {
             return joined;
         }
 
-        private String first(String value) {
+        private String chainStart(String value) {
             Set<String> seen = new HashSet<>();
             String first = value;
             while (replaced.containsKey(first) && seen.add(first)) {

@@ -94,8 +94,8 @@ public final class HistoryFile implements Consumer<HistoryEvent>, Closeable {
                     case Action.Get _ -> json.put("op", "get");
                     case Action.Put put -> {
                         json.put("op", "put").put("value", put.value());
-                        if (put.over() != null) {
-                            json.put("over", put.over());
+                        if (put.expected() != null) {
+                            json.put("over", put.expected());
                         }
                     }
                     case Action.Delete _ -> json.put("op", "delete");
@@ -134,7 +134,7 @@ public final class HistoryFile implements Consumer<HistoryEvent>, Closeable {
             case "get" -> Action.get();
             case "put" ->
                 json.has("over")
-                        ? Action.replace(text(json, "over"), text(json, "value"))
+                        ? Action.compareAndSet(text(json, "over"), text(json, "value"))
                         : Action.put(text(json, "value"));
             case "delete" -> Action.delete();
             default -> throw new IllegalArgumentException("op is " + text(json, "op") + ", not get, put or delete");

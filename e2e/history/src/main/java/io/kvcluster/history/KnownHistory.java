@@ -16,7 +16,7 @@ import java.util.TreeSet;
  *
  * @param rejectedBy empty for a good history, which every check must accept
  */
-record KnownHistory(String name, String about, Set<String> rejectedBy, History history) {
+record KnownHistory(String name, String description, Set<String> rejectedBy, History history) {
     private static final String INDEX = "known-histories.txt";
 
     /** Returns all known histories in index order. */

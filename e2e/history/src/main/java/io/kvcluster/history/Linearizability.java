@@ -41,14 +41,15 @@ public final class Linearizability implements HistoryCheck {
         List<String> undecided = new ArrayList<>();
         for (Map.Entry<String, List<Operation>> entry : history.byKey().entrySet()) {
             Register register = Register.of(entry.getKey(), entry.getValue());
-            Optional<Violation> plain = plainViolation(register);
+            Optional<Violation> plain = findViolationWithoutSearch(register);
             if (plain.isPresent()) {
                 violations.add(plain.get());
             } else if (!register.deletes().isEmpty()) {
                 switch (new RegisterSearch(register, stateLimit).run()) {
                     case LINEARIZABLE -> {}
                     case LIMIT -> undecided.add(entry.getKey());
-                    case IMPOSSIBLE -> violations.add(Explanation.of(entry.getKey(), entry.getValue(), stateLimit));
+                    case IMPOSSIBLE ->
+                        violations.add(CounterexampleShrinker.of(entry.getKey(), entry.getValue(), stateLimit));
                 }
             }
         }
@@ -59,16 +60,16 @@ public final class Linearizability implements HistoryCheck {
         return Verdict.of(history, violations);
     }
 
-    private static Optional<Violation> plainViolation(Register register) {
+    private static Optional<Violation> findViolationWithoutSearch(Register register) {
         return register.unexplained().isEmpty()
                 ? Zones.violation(register)
                 : Optional.of(register.unexplained().getFirst());
     }
 
     /** Returns true if the operations are proven non-linearizable. Returns false if the search reaches its limit. */
-    static boolean impossible(String key, List<Operation> operations, int stateLimit) {
+    static boolean isProvenNonLinearizable(String key, List<Operation> operations, int stateLimit) {
         Register register = Register.of(key, operations);
-        return plainViolation(register).isPresent()
+        return findViolationWithoutSearch(register).isPresent()
                 || (!register.deletes().isEmpty()
                         && new RegisterSearch(register, stateLimit).run() == RegisterSearch.Result.IMPOSSIBLE);
     }

@@ -35,7 +35,7 @@ public final class MonotonicReads implements HistoryCheck {
                     .filter(seen -> seen.read().precedes(read));
             Operation put = putOf.get(read);
             if (put != null) {
-                before.filter(seen -> put.effectBy() < seen.put().invokedNanos())
+                before.filter(seen -> put.latestEffectNanos() < seen.put().invokedNanos())
                         .ifPresent(seen -> violations.add(Violation.of(
                                 Anomaly.NON_MONOTONIC_READ,
                                 "client " + read.client() + " read an older value after a newer one",
@@ -62,7 +62,7 @@ public final class MonotonicReads implements HistoryCheck {
 
     private static boolean noDeleteBetween(Operation put, Operation read, List<Operation> deletes) {
         return deletes.stream()
-                .noneMatch(delete ->
-                        delete.invokedNanos() <= read.completedNanos() && delete.effectBy() >= put.invokedNanos());
+                .noneMatch(delete -> delete.invokedNanos() <= read.completedNanos()
+                        && delete.latestEffectNanos() >= put.invokedNanos());
     }
 }

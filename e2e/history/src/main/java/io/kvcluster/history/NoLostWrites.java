@@ -44,7 +44,7 @@ public final class NoLostWrites implements HistoryCheck {
                 operations.stream().filter(Operation::isAcknowledgedWrite).toList());
         for (Register.Cluster cluster : register.clusters()) {
             for (Operation read : cluster.reads()) {
-                newerThan(cluster.put().effectBy(), read, writes)
+                newerThan(cluster.put().latestEffectNanos(), read, writes)
                         .ifPresent(newer -> violations.add(replaced(read, cluster, newer)));
             }
         }
@@ -86,7 +86,7 @@ public final class NoLostWrites implements HistoryCheck {
         NavigableMap<Long, Long> latest = new TreeMap<>();
         long effectBy = Long.MIN_VALUE;
         for (Operation delete : deletes) {
-            effectBy = Math.max(effectBy, delete.effectBy());
+            effectBy = Math.max(effectBy, delete.latestEffectNanos());
             latest.put(delete.invokedNanos(), effectBy);
         }
         return latest;

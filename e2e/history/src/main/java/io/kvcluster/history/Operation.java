@@ -38,7 +38,7 @@ public record Operation(
     }
 
     /** Returns true for a read that succeeded, whether or not it found a value. */
-    boolean isAnsweredRead() {
+    boolean isSuccessfulRead() {
         return outcome instanceof Outcome.Found || outcome instanceof Outcome.Absent;
     }
 
@@ -50,22 +50,22 @@ public record Operation(
      * Returns the latest time at which the operation can have taken effect: {@code Long.MAX_VALUE} if its outcome is
      * unknown.
      */
-    long effectBy() {
+    long latestEffectNanos() {
         return outcome instanceof Outcome.Unknown ? Long.MAX_VALUE : completedNanos;
     }
 
     boolean precedes(Operation other) {
-        return effectBy() < other.invokedNanos;
+        return latestEffectNanos() < other.invokedNanos;
     }
 
     /** Formats the operation as one line, with times in milliseconds since {@code originNanos}. */
     String describe(long originNanos) {
-        String what = switch (action) {
+        String request = switch (action) {
             case Action.Get _ -> "get";
-            case Action.Put put -> "put " + put.value() + (put.over() == null ? "" : " over " + put.over());
+            case Action.Put put -> "put " + put.value() + (put.expected() == null ? "" : " over " + put.expected());
             case Action.Delete _ -> "delete";
         };
-        String how = switch (outcome) {
+        String result = switch (outcome) {
             case Outcome.Found(String value) -> "found " + value;
             case Outcome.Absent _ -> "found nothing";
             case Outcome.Applied _ -> "applied";
@@ -79,7 +79,7 @@ public record Operation(
                 (completedNanos - originNanos) / 1e6,
                 client,
                 id,
-                what,
-                how);
+                request,
+                result);
     }
 }

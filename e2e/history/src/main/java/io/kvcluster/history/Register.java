@@ -23,24 +23,24 @@ record Register(
     /**
      * A put and the reads that returned its value.
      *
-     * @param effectBy the time by which the put took effect, because it was acknowledged or read
+     * @param latestEffectNanos the time by which the put took effect, because it was acknowledged or read
      * @param first the operation that completes first; the value was written by then
      * @param last the operation invoked last; the value was still current at that time or later
      */
-    record Cluster(Operation put, List<Operation> reads, long effectBy, Operation first, Operation last) {
+    record Cluster(Operation put, List<Operation> reads, long latestEffectNanos, Operation first, Operation last) {
         static Cluster of(Operation put, List<Operation> reads) {
             Operation first = put;
             Operation last = put;
             for (Operation read : reads) {
-                first = read.effectBy() < first.effectBy() ? read : first;
+                first = read.latestEffectNanos() < first.latestEffectNanos() ? read : first;
                 last = read.invokedNanos() > last.invokedNanos() ? read : last;
             }
-            return new Cluster(put, reads, first.effectBy(), first, last);
+            return new Cluster(put, reads, first.latestEffectNanos(), first, last);
         }
 
         /** Returns the start of the interval in which the register must have held the value, if {@link #isForward}. */
         long heldFrom() {
-            return first.effectBy();
+            return first.latestEffectNanos();
         }
 
         long heldTo() {

@@ -43,7 +43,7 @@ final class RegisterSearch {
 
     private record Step(Kind kind, long invoked, long end, int cluster) {}
 
-    private record State(int low, BitSet above, int unknownDeletes, int held, int readsToCome) {}
+    private record State(int low, BitSet above, int unknownDeletes, int held, int pendingReads) {}
 
     private final Step[] steps;
     private final int[] readsOf;
@@ -58,7 +58,7 @@ final class RegisterSearch {
         for (int i = 0; i < readsOf.length; i++) {
             Register.Cluster cluster = register.clusters().get(i);
             readsOf[i] = cluster.reads().size();
-            all.add(new Step(Kind.PUT, cluster.put().invokedNanos(), cluster.effectBy(), i));
+            all.add(new Step(Kind.PUT, cluster.put().invokedNanos(), cluster.latestEffectNanos(), i));
             for (Operation read : cluster.reads()) {
                 all.add(new Step(Kind.READ, read.invokedNanos(), read.completedNanos(), i));
             }
@@ -86,7 +86,7 @@ final class RegisterSearch {
         open.push(new Cursor(new BitSet(steps.length), 0, 0, NOTHING, 0));
         while (!open.isEmpty()) {
             Cursor cursor = open.pop();
-            cursor.takeWhatNeverHurts();
+            cursor.applySafeSteps();
             if (cursor.low == steps.length) {
                 return Result.LINEARIZABLE;
             }
@@ -107,41 +107,41 @@ final class RegisterSearch {
         private int low;
         private final int unknownDeletesUsed;
         private int held;
-        private int readsToCome;
+        private int pendingReads;
         /** Indexes of the steps that may come next. One of them must take effect by the horizon. */
         private final List<Integer> candidates = new ArrayList<>();
 
         private long horizon;
 
-        Cursor(BitSet done, int low, int unknownDeletesUsed, int held, int readsToCome) {
+        Cursor(BitSet done, int low, int unknownDeletesUsed, int held, int pendingReads) {
             this.done = done;
             this.low = low;
             this.unknownDeletesUsed = unknownDeletesUsed;
             this.held = held;
-            this.readsToCome = readsToCome;
+            this.pendingReads = pendingReads;
         }
 
-        void takeWhatNeverHurts() {
+        void applySafeSteps() {
             boolean progress = true;
             while (progress) {
                 progress = false;
                 findCandidates();
                 for (int i : candidates) {
                     Step step = steps[i];
-                    if (neverHurts(step)) {
+                    if (isSafe(step)) {
                         done.set(i);
-                        readsToCome -= step.kind == Kind.READ ? 1 : 0;
+                        pendingReads -= step.kind == Kind.READ ? 1 : 0;
                         progress = true;
                     }
                 }
-                if (held >= 0 && readsToCome == 0) {
+                if (held >= 0 && pendingReads == 0) {
                     held = SPENT;
                     progress = true;
                 }
             }
         }
 
-        private boolean neverHurts(Step step) {
+        private boolean isSafe(Step step) {
             return switch (step.kind) {
                 case READ -> held >= 0 && step.cluster == held;
                 case ABSENT_READ -> held == NOTHING;
@@ -165,7 +165,7 @@ final class RegisterSearch {
         }
 
         State state() {
-            return new State(low, done.get(low, steps.length), unknownDeletesUsed, held, readsToCome);
+            return new State(low, done.get(low, steps.length), unknownDeletesUsed, held, pendingReads);
         }
 
         /**

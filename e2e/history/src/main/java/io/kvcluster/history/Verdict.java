@@ -27,7 +27,7 @@ public sealed interface Verdict {
      * The search reached its state limit for some keys, so the history neither passed nor failed. Shorten the run or
      * use more keys.
      */
-    record Undecided(List<String> keys, String why) implements Verdict {
+    record Undecided(List<String> keys, String reason) implements Verdict {
         public Undecided {
             keys = List.copyOf(keys);
         }

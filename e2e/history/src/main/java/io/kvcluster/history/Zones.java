@@ -32,34 +32,36 @@ final class Zones {
     private Optional<Violation> find() {
         for (int i = 1; i < forward.length; i++) {
             if (forward[i].heldFrom() < forward[i - 1].heldTo()) {
-                return Optional.of(clash(forward[i - 1], forward[i]));
+                return Optional.of(overlapViolation(forward[i - 1], forward[i]));
             }
         }
         for (Register.Cluster cluster : register.clusters()) {
             if (!cluster.isForward()) {
-                Optional<Register.Cluster> holder = holder(cluster.heldTo(), cluster.heldFrom());
+                Optional<Register.Cluster> holder = enclosingZone(cluster.heldTo(), cluster.heldFrom());
                 if (holder.isPresent()) {
-                    return Optional.of(clash(holder.get(), cluster));
+                    return Optional.of(overlapViolation(holder.get(), cluster));
                 }
             }
         }
         for (Operation delete : register.deletes()) {
-            Optional<Register.Cluster> holder = holder(delete.invokedNanos(), delete.effectBy());
+            Optional<Register.Cluster> holder = enclosingZone(delete.invokedNanos(), delete.latestEffectNanos());
             if (holder.isPresent()) {
-                return Optional.of(interrupted(holder.get(), delete, Anomaly.RESURRECTED_DELETE, "was deleted"));
+                return Optional.of(
+                        interruptionViolation(holder.get(), delete, Anomaly.RESURRECTED_DELETE, "was deleted"));
             }
         }
         for (Operation read : register.absentReads()) {
-            Optional<Register.Cluster> holder = holder(read.invokedNanos(), read.completedNanos());
+            Optional<Register.Cluster> holder = enclosingZone(read.invokedNanos(), read.completedNanos());
             if (holder.isPresent()) {
-                return Optional.of(interrupted(holder.get(), read, Anomaly.NON_MONOTONIC_READ, "was not found"));
+                return Optional.of(
+                        interruptionViolation(holder.get(), read, Anomaly.NON_MONOTONIC_READ, "was not found"));
             }
         }
         return register.deletes().isEmpty() ? foundNothingWithoutDelete() : Optional.empty();
     }
 
     /** Returns the cluster whose forward zone strictly contains [from, to]. */
-    private Optional<Register.Cluster> holder(long from, long to) {
+    private Optional<Register.Cluster> enclosingZone(long from, long to) {
         int low = 0;
         int high = forward.length;
         while (low < high) {
@@ -95,7 +97,8 @@ final class Zones {
                 cluster.first()));
     }
 
-    private static Violation interrupted(Register.Cluster holder, Operation inside, Anomaly anomaly, String what) {
+    private static Violation interruptionViolation(
+            Register.Cluster holder, Operation inside, Anomaly anomaly, String what) {
         return Violation.of(
                 anomaly,
                 "value " + holder.value() + " was present, then " + what + ", then was read again",
@@ -106,9 +109,9 @@ final class Zones {
     }
 
     /** Describes two values that were each read or acknowledged before an operation on the other began. */
-    private static Violation clash(Register.Cluster a, Register.Cluster b) {
+    private static Violation overlapViolation(Register.Cluster a, Register.Cluster b) {
         if (b.put().precedes(a.put())) {
-            return clash(b, a);
+            return overlapViolation(b, a);
         }
         Operation[] involved = {a.put(), b.put(), a.first(), a.last(), b.first(), b.last()};
         if (a.put().precedes(b.put())) {
@@ -125,7 +128,7 @@ final class Zones {
                                     + " was acknowledged before the read began",
                             stale);
         }
-        boolean reads = Arrays.stream(involved).anyMatch(Operation::isAnsweredRead);
+        boolean reads = Arrays.stream(involved).anyMatch(Operation::isSuccessfulRead);
         return Violation.of(
                 reads && !a.first().equals(a.put()) && !b.first().equals(b.put())
                         ? Anomaly.NON_MONOTONIC_READ

@@ -29,14 +29,14 @@ class KnownHistoriesTest {
                 .filter(check -> check.check(known.history()) instanceof Verdict.Violated)
                 .map(HistoryCheck::name)
                 .collect(java.util.stream.Collectors.toSet());
-        assertThat(rejecting).as(known.about()).isEqualTo(known.rejectedBy());
+        assertThat(rejecting).as(known.description()).isEqualTo(known.rejectedBy());
     }
 
     @ParameterizedTest
     @MethodSource("all")
     void theDefinitionOfLinearizabilityAgrees(KnownHistory known) {
         assertThat(NaiveRegister.isLinearizable(known.history().operations()))
-                .as(known.about())
+                .as(known.description())
                 .isEqualTo(!known.isBad());
     }
 
@@ -59,7 +59,7 @@ class KnownHistoriesTest {
     @Test
     void aCheckThatAcceptsEverythingMakesNoJudge() {
         HistoryCheck blind = named("linearizable", true);
-        assertThatThrownBy(() -> new HistoryJudge(blind))
+        assertThatThrownBy(() -> new HistoryChecker(blind))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("accepts the known-bad history");
     }
@@ -67,7 +67,7 @@ class KnownHistoriesTest {
     @Test
     void aCheckThatRejectsEverythingMakesNoJudge() {
         HistoryCheck paranoid = named("linearizable", false);
-        assertThatThrownBy(() -> new HistoryJudge(paranoid))
+        assertThatThrownBy(() -> new HistoryChecker(paranoid))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("rejects the known-good history");
     }
@@ -75,16 +75,16 @@ class KnownHistoriesTest {
     @Test
     void aCheckThatNoBadHistoryTestsMakesNoJudge() {
         HistoryCheck untested = named("sounds good", true);
-        assertThatThrownBy(() -> new HistoryJudge(untested))
+        assertThatThrownBy(() -> new HistoryChecker(untested))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("tested by no known-bad history");
     }
 
     @Test
     void theShippedJudgesAreProven() {
-        assertThat(HistoryJudge.linearizable().judge(History.of()).passed()).isTrue();
-        assertThat(HistoryJudge.convergent(0).judge(History.of()).passed()).isTrue();
-        assertThat(new HistoryJudge(new MonotonicReads()).judge(History.of()).passed())
+        assertThat(HistoryChecker.linearizable().check(History.of()).passed()).isTrue();
+        assertThat(HistoryChecker.convergent(0).check(History.of()).passed()).isTrue();
+        assertThat(new HistoryChecker(new MonotonicReads()).check(History.of()).passed())
                 .isTrue();
     }
 

@@ -67,7 +67,7 @@ class LinearizabilityPropertyTest {
                         operation.id(),
                         operation.client(),
                         operation.key(),
-                        Action.replace("v" + (1 + random.nextInt(size)), value),
+                        Action.compareAndSet("v" + (1 + random.nextInt(size)), value),
                         operation.outcome(),
                         operation.invokedNanos(),
                         operation.completedNanos())
@@ -113,7 +113,7 @@ class LinearizabilityPropertyTest {
         List<Integer> reads = new ArrayList<>();
         List<String> values = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
-            if (operations.get(i).isAnsweredRead()) {
+            if (operations.get(i).isSuccessfulRead()) {
                 reads.add(i);
             }
             if (operations.get(i).action() instanceof Action.Put(String value, String _)) {

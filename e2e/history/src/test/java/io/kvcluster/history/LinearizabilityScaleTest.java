@@ -75,7 +75,7 @@ class LinearizabilityScaleTest {
 
     private static int lastReadOf(String key, List<Operation> operations) {
         for (int i = operations.size() - 1; i >= 0; i--) {
-            if (operations.get(i).key().equals(key) && operations.get(i).isAnsweredRead()) {
+            if (operations.get(i).key().equals(key) && operations.get(i).isSuccessfulRead()) {
                 return i;
             }
         }

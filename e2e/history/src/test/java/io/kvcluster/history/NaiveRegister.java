@@ -18,7 +18,8 @@ final class NaiveRegister {
 
     static boolean isLinearizable(List<Operation> operations) {
         List<Operation> judged = operations.stream()
-                .filter(operation -> operation.isAnsweredRead() || (operation.isWrite() && !operation.wasNotApplied()))
+                .filter(operation ->
+                        operation.isSuccessfulRead() || (operation.isWrite() && !operation.wasNotApplied()))
                 .toList();
         return new NaiveRegister(judged).canFinish(new State(0, Optional.empty()));
     }
@@ -53,8 +54,8 @@ final class NaiveRegister {
     }
 
     private static boolean explains(Operation operation, State state) {
-        if (operation.action() instanceof Action.Put put && put.over() != null) {
-            return state.value.equals(Optional.of(put.over()));
+        if (operation.action() instanceof Action.Put put && put.expected() != null) {
+            return state.value.equals(Optional.of(put.expected()));
         }
         return switch (operation.outcome()) {
             case Outcome.Found(String value) -> state.value.equals(Optional.of(value));

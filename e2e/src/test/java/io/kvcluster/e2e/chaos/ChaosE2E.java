@@ -57,7 +57,7 @@ final class ChaosE2E {
 
     @Test
     void thePromisesHoldWhileNodesBreakTheOperatorDiesAndTheRingChanges() throws Exception {
-        Judge judge = new Judge(LEAST_RATE); // proves itself first, or throws
+        ChaosChecker judge = new ChaosChecker(LEAST_RATE); // proves itself first, or throws
         List<FaultKind> kinds = FaultKind.of(target.abilities()).stream()
                 .filter(kind -> !WITHOUT.contains(kind.name()))
                 .toList();
@@ -124,7 +124,7 @@ final class ChaosE2E {
         }
     }
 
-    /** The values on the replicas, which {@link Judge} compares with the histories. */
+    /** The values on the replicas, which {@link ChaosChecker} compares with the histories. */
     private static Ledger ledger(ReplicaReader.Settled settled) {
         Ledger ledger = new Ledger();
         settled.copies()
@@ -205,6 +205,6 @@ final class ChaosE2E {
                 target.name(),
                 command + " SECONDS=" + LENGTH.toSeconds() + " SEED=" + SEED + other + arguments);
         Path page = report.write(folder);
-        return report.lastWords(page, Traffic.FOLDER);
+        return report.summary(page, Traffic.FOLDER);
     }
 }

@@ -117,7 +117,7 @@ final class ChaosReport {
 
     /** Lists the fault types that were injected rarely or never. */
     private String shortfall() {
-        String fewer = Judge.fewerThanOften(run).entrySet().stream()
+        String fewer = ChaosChecker.fewerThanOften(run).entrySet().stream()
                 .map(kind -> kind.getKey().label() + " " + kind.getValue())
                 .collect(Collectors.joining(", "));
         String missing = java.util.Arrays.stream(FaultKind.values())
@@ -125,13 +125,13 @@ final class ChaosReport {
                 .map(FaultKind::label)
                 .collect(Collectors.joining(", "));
         return (fewer.isEmpty()
-                        ? "Every available fault type was injected at least " + Judge.OFTEN + " times."
-                        : "Injected fewer than " + Judge.OFTEN + " times: " + fewer + ".")
+                        ? "Every available fault type was injected at least " + ChaosChecker.OFTEN + " times."
+                        : "Injected fewer than " + ChaosChecker.OFTEN + " times: " + fewer + ".")
                 + (missing.isEmpty() ? "" : " Not checked in this run: " + missing + ".");
     }
 
     private String equality() {
-        boolean equal = problems.stream().noneMatch(problem -> problem.promise() == Violation.Promise.REPLICAS_EQUAL);
+        boolean equal = problems.stream().noneMatch(problem -> problem.promise() == Violation.Guarantee.REPLICAS_EQUAL);
         return String.format(
                         Locale.ROOT,
                         equal
@@ -144,19 +144,19 @@ final class ChaosReport {
     }
 
     private String promises() {
-        return java.util.Arrays.stream(Violation.Promise.values())
+        return java.util.Arrays.stream(Violation.Guarantee.values())
                 .map(promise -> "| " + promise.sentence() + " | "
                         + (isUnchecked(promise) ? RecoveryReport.NOT_CHECKED : Long.toString(violations(promise)))
                         + " |")
                 .collect(Collectors.joining("\n"));
     }
 
-    private long violations(Violation.Promise promise) {
+    private long violations(Violation.Guarantee promise) {
         return problems.stream().filter(problem -> problem.promise() == promise).count();
     }
 
-    private boolean isUnchecked(Violation.Promise promise) {
-        return violations(promise) == 0 && !Judge.isChecked(run, promise);
+    private boolean isUnchecked(Violation.Guarantee promise) {
+        return violations(promise) == 0 && !ChaosChecker.isChecked(run, promise);
     }
 
     private String faults() {
@@ -197,7 +197,7 @@ final class ChaosReport {
             List<FaultFigures> of, Function<FaultFigures, Optional<Duration>> value, boolean always) {
         long never =
                 always ? of.stream().filter(each -> value.apply(each).isEmpty()).count() : 0;
-        String pair = FaultFigures.middleAndMost(of, value)
+        String pair = FaultFigures.medianAndMax(of, value)
                 .map(times -> String.format(Locale.ROOT, "%.2f, %.2f", times[0], times[1]))
                 .orElse("");
         return never == 0 ? pair : (pair + " (" + never + " never)").strip();
@@ -238,7 +238,7 @@ final class ChaosReport {
     }
 
     /** The verdict in a few lines, with the places of page and histories. */
-    String lastWords(Path page, Path histories) {
+    String summary(Path page, Path histories) {
         StringBuilder words = new StringBuilder();
         words.append(String.format(
                 Locale.ROOT,
@@ -248,7 +248,7 @@ final class ChaosReport {
                 (double) operations() / MILLION,
                 timeline.rateOutsideFaults(),
                 unknown()));
-        for (Violation.Promise promise : Violation.Promise.values()) {
+        for (Violation.Guarantee promise : Violation.Guarantee.values()) {
             String verdict = violations(promise) == 0 ? "passed" : "FAILED";
             words.append("  %-11s  %s\n"
                     .formatted(isUnchecked(promise) ? RecoveryReport.NOT_CHECKED : verdict, promise.sentence()));

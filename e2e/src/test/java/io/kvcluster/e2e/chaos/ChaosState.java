@@ -1,7 +1,7 @@
 package io.kvcluster.e2e.chaos;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.kvcluster.e2e.chaos.Violation.Promise;
+import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.testbed.Target;
 import java.io.UncheckedIOException;
@@ -77,13 +77,13 @@ final class ChaosState {
     /** A long run that made some kind too seldom goes on for a while, at most half as long again, for those kinds. */
     boolean isExtended() {
         Duration elapsed = elapsed();
-        return length.compareTo(Judge.LONG) >= 0
+        return length.compareTo(ChaosChecker.LONG) >= 0
                 && elapsed.compareTo(length) >= 0
                 && elapsed.compareTo(length.plus(length.dividedBy(2))) < 0;
     }
 
     boolean isOften(FaultKind kind) {
-        return made.stream().filter(each -> each.kind() == kind).count() >= Judge.OFTEN;
+        return made.stream().filter(each -> each.kind() == kind).count() >= ChaosChecker.OFTEN;
     }
 
     Duration elapsed() {
@@ -162,7 +162,7 @@ final class ChaosState {
                     .until(condition::getAsBoolean);
             return true;
         } catch (ConditionTimeoutException late) {
-            problem(Promise.RECOVERED, "not within " + limit.toSeconds() + " s: " + what + "; " + describe());
+            problem(Guarantee.RECOVERED, "not within " + limit.toSeconds() + " s: " + what + "; " + describe());
             return false;
         }
     }
@@ -185,7 +185,7 @@ final class ChaosState {
         }
     }
 
-    void problem(Promise promise, String what) {
+    void problem(Guarantee promise, String what) {
         problems.add(new Violation(promise, what));
         progress.say("PROBLEM " + promise + ": " + what);
     }

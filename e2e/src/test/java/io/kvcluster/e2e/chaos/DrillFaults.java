@@ -4,7 +4,7 @@ import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.e2e.chaos.ClusterHealth.Shape;
-import io.kvcluster.e2e.chaos.Violation.Promise;
+import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Digests;
 import io.kvcluster.e2e.cluster.NodeClient;
@@ -13,7 +13,7 @@ import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
-import io.kvcluster.history.HistoryJudge;
+import io.kvcluster.history.HistoryChecker;
 import io.kvcluster.proto.ring.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class DrillFaults {
                 case QUORUM_CHANGE -> quorumChange(victims.getFirst());
             };
         } catch (KeySweep.Expired expired) {
-            violations.add(new Violation(Promise.SERVICE_RESTORED, "outside the fault: " + expired.getMessage()));
+            violations.add(new Violation(Guarantee.SERVICE_RESTORED, "outside the fault: " + expired.getMessage()));
             recovery = new RecoveryCheck.Result(0, Duration.ZERO, false, 0, List.of());
         }
         violations.addAll(recovery.violations());
@@ -109,12 +109,12 @@ final class DrillFaults {
         try (Traffic traffic = Traffic.start(cluster, plan)) {
             traffic.awaitMore(100, STEP);
             RecoveryCheck.Result recovery = powerLoss(victims);
-            HistoryJudge.linearizable()
-                    .judge(traffic.stop().history())
+            HistoryChecker.linearizable()
+                    .check(traffic.stop().history())
                     .verdicts()
                     .forEach((check, verdict) -> {
                         if (!verdict.holds()) {
-                            violations.add(new Violation(Promise.LINEARIZABLE, check + ": " + verdict));
+                            violations.add(new Violation(Guarantee.LINEARIZABLE, check + ": " + verdict));
                         }
                     });
             return recovery;
@@ -244,7 +244,7 @@ final class DrillFaults {
         try {
             requests.run();
         } catch (KeySweep.Expired expired) {
-            violations.add(new Violation(Promise.SERVICE_DURING_DRILLS, expired.getMessage()));
+            violations.add(new Violation(Guarantee.SERVICE_DURING_DRILLS, expired.getMessage()));
         }
     }
 

@@ -99,7 +99,7 @@ record FaultFigures(
     }
 
     /** Of several, in seconds. @return empty when none has it */
-    static Optional<double[]> middleAndMost(
+    static Optional<double[]> medianAndMax(
             List<FaultFigures> figures, Function<FaultFigures, Optional<Duration>> value) {
         double[] sorted = figures.stream()
                 .flatMap(each -> value.apply(each).stream())

@@ -3,7 +3,7 @@ package io.kvcluster.e2e.chaos;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
-import io.kvcluster.e2e.chaos.Violation.Promise;
+import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.testbed.Settings;
 import io.kvcluster.ring.Ring;
@@ -69,7 +69,7 @@ final class RecoveryCheck {
             useEveryLevel(sweep, "recovered-" + start);
             sweep.await(() -> cluster.has("Available", "True") ? "" : "the cluster is not Available");
         } catch (KeySweep.Expired expired) {
-            violations.add(new Violation(Promise.SERVICE_RESTORED, expired.getMessage() + "; " + describeStatus()));
+            violations.add(new Violation(Guarantee.SERVICE_RESTORED, expired.getMessage() + "; " + describeStatus()));
         }
         return new Result(
                 ledger.keys().size(),
@@ -85,7 +85,7 @@ final class RecoveryCheck {
         } catch (KeySweep.Expired expired) {
             violations.add(
                     new Violation(
-                            Promise.RECOVERY_REQUESTED,
+                            Guarantee.RECOVERY_REQUESTED,
                             "every replica of an acknowledged write was destroyed, but the status did not report RecoveryRequired"));
             throw expired;
         }
@@ -113,7 +113,7 @@ final class RecoveryCheck {
         });
         if (!wrong.isEmpty()) {
             violations.add(new Violation(
-                    Promise.NOTHING_LOST,
+                    Guarantee.NOTHING_LOST,
                     wrong.size() + " keys have a wrong value after the recovery, for example "
                             + wrong.stream().limit(EXAMPLES).toList()));
         }
@@ -133,7 +133,7 @@ final class RecoveryCheck {
             }
         } else if (!requested) {
             violations.add(new Violation(
-                    Promise.RECOVERY_REQUESTED,
+                    Guarantee.RECOVERY_REQUESTED,
                     "the status asks for a forced recovery although no data was destroyed: "
                             + request.get().getMessage()));
         }

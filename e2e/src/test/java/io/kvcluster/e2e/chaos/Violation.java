@@ -1,9 +1,9 @@
 package io.kvcluster.e2e.chaos;
 
 /** A failed check. Any violation fails the run. */
-record Violation(Promise promise, String what) {
+record Violation(Guarantee promise, String what) {
     /** The guarantees of the store, and the minimum coverage of a run. */
-    enum Promise {
+    enum Guarantee {
         LINEARIZABLE("operations at quorum and strong are linearizable"),
         NOTHING_STALE("no read at quorum or strong is stale"),
         NOTHING_LOST("no acknowledged write is lost"),
@@ -25,7 +25,7 @@ record Violation(Promise promise, String what) {
 
         private final String sentence;
 
-        Promise(String sentence) {
+        Guarantee(String sentence) {
             this.sentence = sentence;
         }
 

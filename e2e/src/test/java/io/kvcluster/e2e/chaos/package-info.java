@@ -12,7 +12,7 @@
  *   <li>{@link RecoveryCheck} reads and writes every key at every level.
  *   <li>{@link RecoveryDrills} runs each {@link Drill} on each {@link DrillCluster}: {@link DrillFaults} injects the fault, a {@link Ledger} holds
  *       the allowed values, and the recovery check follows.
- *   <li>{@link Judge} checks the {@link ChaosRun} for violated guarantees and insufficient coverage.
+ *   <li>{@link ChaosChecker} checks the {@link ChaosRun} for violated guarantees and insufficient coverage.
  *   <li>{@link ChaosReport} writes the results to the {@link ChaosPage}.
  * </ol>
  */

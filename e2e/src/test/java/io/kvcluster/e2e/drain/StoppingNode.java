@@ -16,7 +16,7 @@ import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.rpc.RepairAccess;
 import io.kvcluster.node.rpc.RpcBackend;
 import io.kvcluster.node.rpc.RpcLimits;
-import io.kvcluster.node.rpc.grpc.ClientServer;
+import io.kvcluster.node.rpc.grpc.GrpcApiServer;
 import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.SystemClock;
 import io.kvcluster.proto.admin.NodeStatus;
@@ -51,7 +51,7 @@ final class StoppingNode implements AutoCloseable {
     private final EventLoops eventLoops;
     private volatile boolean keeping;
     private final int port;
-    private ClientServer server;
+    private GrpcApiServer server;
 
     /** @param applied how often each key was written on any node */
     StoppingNode(String name, Map<Key, AtomicInteger> applied) throws IOException {
@@ -62,16 +62,16 @@ final class StoppingNode implements AutoCloseable {
         this.port = server.port();
     }
 
-    private ClientServer start(int port) throws IOException {
-        return ClientServer.start(
+    private GrpcApiServer start(int port) throws IOException {
+        return GrpcApiServer.start(
                 ListenAddresses.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
                 eventLoops,
                 new RpcBackend(
                         new NodeInfo("drained", name, "test"),
                         (CommandHandler) this::handle,
-                        (_, done) -> done.accept(new KeyLister.Answer.Refused(
+                        (_, done) -> done.accept(new KeyLister.Result.Refused(
                                 new Outcome.NotApplied(Reason.NOT_A_REPLICA, false, "no keys to list"))),
-                        (_, done) -> done.accept(new KeyFinder.Answer.Refused(
+                        (_, done) -> done.accept(new KeyFinder.Result.Refused(
                                 new Outcome.NotApplied(Reason.NO_RING, true, "no keys to find"))),
                         new NoRing(),
                         () -> new HealthView.Health(NodeStatus.Phase.SERVING, ""),
@@ -82,7 +82,7 @@ final class StoppingNode implements AutoCloseable {
     }
 
     private void handle(Command command, Consumer<Outcome> done) {
-        Outcome.Service service = new Outcome.Service(name, ConsistencyLevel.QUORUM, 2, 0);
+        Outcome.ServingInfo service = new Outcome.ServingInfo(name, ConsistencyLevel.QUORUM, 2, 0);
         Outcome outcome = switch (command) {
             case Command.Get _ -> new Outcome.Read(List.of(), new byte[0], service);
             case Command.Put put -> written(put.key(), service);
@@ -95,7 +95,7 @@ final class StoppingNode implements AutoCloseable {
         }
     }
 
-    private Outcome written(Key key, Outcome.Service service) {
+    private Outcome written(Key key, Outcome.ServingInfo service) {
         applied.computeIfAbsent(key, _ -> new AtomicInteger()).incrementAndGet();
         return new Outcome.Applied(VERSIONS.incrementAndGet(), new byte[0], service);
     }
@@ -106,7 +106,7 @@ final class StoppingNode implements AutoCloseable {
 
     /** Requests under way, open sessions among them. */
     int requests() {
-        return server.requests();
+        return server.inFlightRequests();
     }
 
     /** Answers stay here until {@link #answer}. */
@@ -127,7 +127,7 @@ final class StoppingNode implements AutoCloseable {
 
     /** In order, as a process that is asked to end. True: every request was answered in time. */
     CompletableFuture<Boolean> stop(Duration grace) {
-        ClientServer stopping = server;
+        GrpcApiServer stopping = server;
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -176,12 +176,12 @@ final class StoppingNode implements AutoCloseable {
 
     private static final class NoRepair implements RepairAccess {
         @Override
-        public RepairResponse ask(RepairRequest request) {
+        public RepairResponse startRepair(RepairRequest request) {
             return RepairResponse.newBuilder().setRefused("nothing to repair").build();
         }
 
         @Override
-        public void tell(GetRepairRequest request, Consumer<GetRepairResponse> done) {
+        public void getRepair(GetRepairRequest request, Consumer<GetRepairResponse> done) {
             done.accept(GetRepairResponse.getDefaultInstance());
         }
     }

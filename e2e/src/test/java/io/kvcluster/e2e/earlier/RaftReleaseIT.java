@@ -10,7 +10,7 @@ import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
+import io.kvcluster.history.HistoryChecker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,8 +72,8 @@ final class RaftReleaseIT {
                 TrafficReport report = traffic.stop();
                 assertThat(report.acknowledged()).isGreaterThan(OPERATIONS_PER_STAGE);
                 assertThat(report.failures()).isEmpty();
-                assertThat(HistoryJudge.linearizable()
-                                .judge(report.history())
+                assertThat(HistoryChecker.linearizable()
+                                .check(report.history())
                                 .verdicts()
                                 .values())
                         .allMatch(verdict -> verdict.holds());

@@ -17,14 +17,14 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.CopyProof;
+import io.kvcluster.ring.change.DesiredRingState;
 import io.kvcluster.ring.change.ForcedRecovery;
 import io.kvcluster.ring.change.GroupReport;
-import io.kvcluster.ring.change.Pace;
-import io.kvcluster.ring.change.Reports;
+import io.kvcluster.ring.change.MemberReports;
+import io.kvcluster.ring.change.MoveLimits;
 import io.kvcluster.ring.change.RingChange;
 import io.kvcluster.ring.change.RingMachine;
 import io.kvcluster.ring.change.StoreReport;
-import io.kvcluster.ring.change.Wanted;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -62,7 +62,7 @@ final class RingOperator {
                 .setDurability("Fsync")
                 .build();
         int majority = replicationFactor / 2 + 1;
-        RingChange.Result made = RingChange.first(new RingChange.First(
+        RingChange.Result made = RingChange.first(new RingChange.InitialRing(
                 "upgraded",
                 "11111111-1111-4111-8111-111111111111",
                 all,
@@ -71,7 +71,7 @@ final class RingOperator {
                 majority,
                 PARTITIONS,
                 defaults));
-        push(((RingChange.Made) made).ring());
+        push(((RingChange.Created) made).ring());
     }
 
     private RingChange.NewMember newMember(int member) {
@@ -108,11 +108,11 @@ final class RingOperator {
             reports.add(report(status(member)));
         }
         int majority = replicationFactor / 2 + 1;
-        RingMachine.Next next = RingMachine.next(
+        RingMachine.MachineResult next = RingMachine.next(
                 ring,
-                Wanted.of(replicationFactor, majority, majority).joining(replacements),
-                new Reports(reports),
-                new Pace(PARTITIONS, PARTITIONS));
+                DesiredRingState.of(replicationFactor, majority, majority).joining(replacements),
+                new MemberReports(reports),
+                new MoveLimits(PARTITIONS, PARTITIONS));
         if (next instanceof RingMachine.Changed changed) {
             push(changed.ring());
         }

@@ -21,21 +21,21 @@ final class BothSides implements AutoCloseable {
 
     private final String prefix;
     private final String level;
-    private final Map<Asked.Side, List<NodeClient>> nodes;
+    private final Map<RequestSample.Side, List<NodeClient>> nodes;
     private final ScheduledExecutorService clients = Executors.newScheduledThreadPool(4);
     /** By key: the latest version that was acknowledged, wherever. */
     private final Map<String, Long> latest = new ConcurrentHashMap<>();
 
     private final AtomicLong values = new AtomicLong();
-    private final List<Asked> asked = Collections.synchronizedList(new ArrayList<>());
+    private final List<RequestSample> asked = Collections.synchronizedList(new ArrayList<>());
     private volatile long cutNanos;
 
     BothSides(String prefix, String level, NodeClient alone, List<NodeClient> others) {
         this.prefix = prefix;
         this.level = level;
-        this.nodes = Map.of(Asked.Side.ALONE, List.of(alone), Asked.Side.OTHERS, others);
+        this.nodes = Map.of(RequestSample.Side.ALONE, List.of(alone), RequestSample.Side.OTHERS, others);
         this.cutNanos = System.nanoTime();
-        for (Asked.Side side : Asked.Side.values()) {
+        for (RequestSample.Side side : RequestSample.Side.values()) {
             clients.scheduleAtFixedRate(() -> write(side), 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
             clients.scheduleAtFixedRate(() -> read(side), EVERY_MILLIS / 2, EVERY_MILLIS, TimeUnit.MILLISECONDS);
         }
@@ -51,10 +51,10 @@ final class BothSides implements AutoCloseable {
     }
 
     /** In the order of the answers, in seconds since the cut. */
-    List<Asked> asked() {
+    List<RequestSample> asked() {
         double moved = cutNanos / 1e9;
         return asked.stream()
-                .map(one -> new Asked(one.side(), one.write(), one.seconds() - moved, one.answer(), one.key()))
+                .map(one -> new RequestSample(one.side(), one.write(), one.seconds() - moved, one.answer(), one.key()))
                 .toList();
     }
 
@@ -62,30 +62,30 @@ final class BothSides implements AutoCloseable {
         return prefix + "-" + ThreadLocalRandom.current().nextInt(KEYS);
     }
 
-    private void write(Asked.Side side) {
+    private void write(RequestSample.Side side) {
         String key = anyKey();
         double began = System.nanoTime() / 1e9;
-        Asked.Answer best = Asked.Answer.REFUSED;
+        RequestSample.Answer best = RequestSample.Answer.REFUSED;
         for (NodeClient node : nodes.get(side)) {
-            Asked.Answer answer = write(node, key, side + " " + values.incrementAndGet());
+            RequestSample.Answer answer = write(node, key, side + " " + values.incrementAndGet());
             best = answer.compareTo(best) < 0 ? answer : best;
-            if (best == Asked.Answer.GIVEN) {
+            if (best == RequestSample.Answer.GIVEN) {
                 break;
             }
         }
-        asked.add(new Asked(side, true, began, best, key));
+        asked.add(new RequestSample(side, true, began, best, key));
     }
 
-    private Asked.Answer write(NodeClient node, String key, String value) {
+    private RequestSample.Answer write(NodeClient node, String key, String value) {
         try {
             NodeClient.Answer answer = node.put(key, value, "consistency=" + level + SOON);
             if (answer.status() == 200) {
                 latest.merge(key, version(answer), (one, other) -> Long.compareUnsigned(one, other) > 0 ? one : other);
-                return Asked.Answer.GIVEN;
+                return RequestSample.Answer.GIVEN;
             }
-            return answer.status() == 403 ? Asked.Answer.FOLLOWER : Asked.Answer.REFUSED;
+            return answer.status() == 403 ? RequestSample.Answer.FOLLOWER : RequestSample.Answer.REFUSED;
         } catch (UncheckedIOException unreachable) {
-            return Asked.Answer.REFUSED;
+            return RequestSample.Answer.REFUSED;
         }
     }
 
@@ -93,21 +93,23 @@ final class BothSides implements AutoCloseable {
         return Long.parseUnsignedLong(answer.json().path("version").asText("0"));
     }
 
-    private void read(Asked.Side side) {
+    private void read(RequestSample.Side side) {
         String key = anyKey();
         long before = latest.getOrDefault(key, 0L);
         double began = System.nanoTime() / 1e9;
-        Asked.Answer answer = Asked.Answer.REFUSED;
+        RequestSample.Answer answer = RequestSample.Answer.REFUSED;
         try {
             NodeClient.Answer read = nodes.get(side).getFirst().get(key, "consistency=" + level + SOON);
             if (read.status() == 200 || read.status() == 404) {
                 long seen = read.status() == 200 ? version(read) : 0;
-                answer = Long.compareUnsigned(seen, before) < 0 ? Asked.Answer.STALE : Asked.Answer.GIVEN;
+                answer = Long.compareUnsigned(seen, before) < 0
+                        ? RequestSample.Answer.STALE
+                        : RequestSample.Answer.GIVEN;
             }
         } catch (UncheckedIOException unreachable) {
-            answer = Asked.Answer.REFUSED;
+            answer = RequestSample.Answer.REFUSED;
         }
-        asked.add(new Asked(side, false, began, answer, key));
+        asked.add(new RequestSample(side, false, began, answer, key));
     }
 
     @Override

@@ -39,7 +39,7 @@ final class CapE2E {
         cluster.awaitSettled();
         String any = cluster.podNames().getLast();
         shown("one", any, "warm-up");
-        List<CapWay> ways = new ArrayList<>();
+        List<CapResult> ways = new ArrayList<>();
         ways.add(shown("one", any, "leaderless, level one"));
         ways.add(shown("quorum", any, "leaderless, level quorum"));
         ways.add(shown("strong", any, "level strong"));
@@ -53,30 +53,30 @@ final class CapE2E {
         folder.write("cap.md", report.markdown());
         folder.write("cap.svg", CapPlot.of(ways));
         folder.write("cap.html", report.html());
-        CapWay available = ways.getFirst();
-        assertThat(available.percent(Asked.Side.ALONE, true, Asked.Answer.GIVEN))
+        CapResult available = ways.getFirst();
+        assertThat(available.percent(RequestSample.Side.ALONE, true, RequestSample.Answer.GIVEN))
                 .isGreaterThan(90);
         assertThat(available.conflicts()).isPositive();
-        for (CapWay consistent : ways.subList(1, ways.size())) {
+        for (CapResult consistent : ways.subList(1, ways.size())) {
             assertThat(consistent.conflicts()).as(consistent.name()).isZero();
-            for (Asked.Side side : Asked.Side.values()) {
-                assertThat(consistent.percent(side, false, Asked.Answer.STALE))
+            for (RequestSample.Side side : RequestSample.Side.values()) {
+                assertThat(consistent.percent(side, false, RequestSample.Answer.STALE))
                         .as(consistent.name())
                         .isZero();
             }
-            assertThat(consistent.percent(Asked.Side.OTHERS, true, Asked.Answer.GIVEN))
+            assertThat(consistent.percent(RequestSample.Side.OTHERS, true, RequestSample.Answer.GIVEN))
                     .as(consistent.name())
                     .isGreaterThan(50);
         }
         cluster.delete();
     }
 
-    private CapWay shown(String level, String alone, String name) throws InterruptedException {
+    private CapResult shown(String level, String alone, String name) throws InterruptedException {
         List<NodeClient> others = cluster.nodes().stream()
                 .filter(node -> !node.name().equals(alone))
                 .toList();
         double cutSeconds;
-        List<Asked> asked;
+        List<RequestSample> asked;
         try (BothSides sides = new BothSides(name.replaceAll("\\W+", "-"), level, cluster.node(alone), others)) {
             Thread.sleep(BEFORE);
             target.partition(alone, Partition.BOTH_WAYS);
@@ -92,6 +92,6 @@ final class CapE2E {
             asked = sides.asked();
         }
         cluster.awaitSettled();
-        return new CapWay(name, asked, cutSeconds);
+        return new CapResult(name, asked, cutSeconds);
     }
 }

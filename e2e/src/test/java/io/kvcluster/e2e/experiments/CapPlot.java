@@ -21,25 +21,25 @@ final class CapPlot {
             """;
 
     private final StringBuilder svg = new StringBuilder();
-    private final List<CapWay> ways;
+    private final List<CapResult> ways;
     private final double from;
     private final double to;
 
-    private CapPlot(List<CapWay> ways) {
+    private CapPlot(List<CapResult> ways) {
         this.ways = ways;
         this.from = ways.stream()
                 .flatMap(way -> way.asked().stream())
-                .mapToDouble(Asked::seconds)
+                .mapToDouble(RequestSample::seconds)
                 .min()
                 .orElse(0);
         this.to = ways.stream()
                 .flatMap(way -> way.asked().stream())
-                .mapToDouble(Asked::seconds)
+                .mapToDouble(RequestSample::seconds)
                 .max()
                 .orElse(1);
     }
 
-    static String of(List<CapWay> ways) {
+    static String of(List<CapResult> ways) {
         return new CapPlot(ways).draw();
     }
 
@@ -54,20 +54,20 @@ final class CapPlot {
         add(
                 "<text class=\"title\" x=\"16\" y=\"26\" font-size=\"15\">Responses while one of three nodes is isolated</text>");
         int x = 16;
-        for (Asked.Answer answer : Asked.Answer.values()) {
+        for (RequestSample.Answer answer : RequestSample.Answer.values()) {
             add("<rect x=\"%d\" y=\"40\" width=\"10\" height=\"10\" rx=\"2\" fill=\"%s\"/>", x, answer.colour);
             add("<text x=\"%d\" y=\"49\">%s</text>", x + 15, answer.label);
             x += 40 + answer.label.length() * 7;
         }
         int y = TOP;
-        for (CapWay way : ways) {
+        for (CapResult way : ways) {
             double cutEnd = Math.min(way.partitionSeconds(), to);
             add(
                     "<rect class=\"cut\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"/>",
                     pixel(0), y + TITLE - 6, pixel(cutEnd) - pixel(0), 4 * ROW + 4);
             add("<text class=\"title\" x=\"16\" y=\"%d\">%s</text>", y + 14, way.name());
             y += TITLE;
-            for (Asked.Side side : Asked.Side.values()) {
+            for (RequestSample.Side side : RequestSample.Side.values()) {
                 for (boolean write : new boolean[] {true, false}) {
                     row(way, side, write, y);
                     y += ROW;
@@ -84,9 +84,9 @@ final class CapPlot {
         return svg.append("</svg>\n").toString();
     }
 
-    private void row(CapWay way, Asked.Side side, boolean write, int y) {
+    private void row(CapResult way, RequestSample.Side side, boolean write, int y) {
         add("<text x=\"28\" y=\"%d\">%s, %s</text>", y + 9, write ? "writes" : "reads", side.label);
-        for (Asked one : way.asked()) {
+        for (RequestSample one : way.asked()) {
             if (one.side() == side && one.write() == write) {
                 add(
                         "<rect x=\"%.1f\" y=\"%d\" width=\"3\" height=\"11\" rx=\"1\" fill=\"%s\"/>",

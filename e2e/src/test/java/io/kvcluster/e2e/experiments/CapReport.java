@@ -14,9 +14,9 @@ final class CapReport {
             + " In single-leader mode the leader is isolated, and followers reject writes.";
     private static final String CONFLICTS = "If a key was written on both sides, the later write wins.";
 
-    private final List<CapWay> ways;
+    private final List<CapResult> ways;
 
-    CapReport(List<CapWay> ways) {
+    CapReport(List<CapResult> ways) {
         this.ways = List.copyOf(ways);
     }
 
@@ -30,25 +30,26 @@ final class CapReport {
                         "Percentage of requests during the partition, on the isolated node and on the majority side:\n\n")
                 .append(
                         "| | writes accepted | reads served | stale reads | keys written on both sides | recovery time, s |\n|---|---|---|---|---|---|\n");
-        for (CapWay way : ways) {
+        for (CapResult way : ways) {
             page.append(String.format(
                     Locale.ROOT,
                     "| %s | %.0f and %.0f | %.0f and %.0f | %.0f and %.0f | %d | %.2f |%n",
                     way.name(),
-                    given(way, Asked.Side.ALONE, true),
-                    given(way, Asked.Side.OTHERS, true),
-                    given(way, Asked.Side.ALONE, false),
-                    given(way, Asked.Side.OTHERS, false),
-                    way.percent(Asked.Side.ALONE, false, Asked.Answer.STALE),
-                    way.percent(Asked.Side.OTHERS, false, Asked.Answer.STALE),
+                    given(way, RequestSample.Side.ALONE, true),
+                    given(way, RequestSample.Side.OTHERS, true),
+                    given(way, RequestSample.Side.ALONE, false),
+                    given(way, RequestSample.Side.OTHERS, false),
+                    way.percent(RequestSample.Side.ALONE, false, RequestSample.Answer.STALE),
+                    way.percent(RequestSample.Side.OTHERS, false, RequestSample.Answer.STALE),
                     way.conflicts(),
                     way.healedSeconds()));
         }
         return page.append("\n" + CONFLICTS + "\n").toString();
     }
 
-    private static double given(CapWay way, Asked.Side side, boolean write) {
-        return way.percent(side, write, Asked.Answer.GIVEN) + way.percent(side, write, Asked.Answer.STALE);
+    private static double given(CapResult way, RequestSample.Side side, boolean write) {
+        return way.percent(side, write, RequestSample.Answer.GIVEN)
+                + way.percent(side, write, RequestSample.Answer.STALE);
     }
 
     String html() {
@@ -59,15 +60,15 @@ final class CapReport {
                 .raw(
                         "<h2>During the partition</h2><div class=\"scroll\"><table><tr><th></th><th>writes accepted, isolated node</th><th>writes accepted, majority</th>"
                                 + "<th>reads served, isolated node</th><th>reads served, majority</th><th>stale reads, isolated node</th><th>keys written on both sides</th><th>recovery time</th></tr>");
-        for (CapWay way : ways) {
+        for (CapResult way : ways) {
             page.add(
                     "<tr><td>%s</td><td>%.0f %%</td><td>%.0f %%</td><td>%.0f %%</td><td>%.0f %%</td><td>%.0f %%</td><td>%s</td><td>%.2f s</td></tr>",
                     way.name(),
-                    given(way, Asked.Side.ALONE, true),
-                    given(way, Asked.Side.OTHERS, true),
-                    given(way, Asked.Side.ALONE, false),
-                    given(way, Asked.Side.OTHERS, false),
-                    way.percent(Asked.Side.ALONE, false, Asked.Answer.STALE),
+                    given(way, RequestSample.Side.ALONE, true),
+                    given(way, RequestSample.Side.OTHERS, true),
+                    given(way, RequestSample.Side.ALONE, false),
+                    given(way, RequestSample.Side.OTHERS, false),
+                    way.percent(RequestSample.Side.ALONE, false, RequestSample.Answer.STALE),
                     way.conflicts(),
                     way.healedSeconds());
         }

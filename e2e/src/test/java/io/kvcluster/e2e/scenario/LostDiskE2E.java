@@ -13,8 +13,8 @@ import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
-import io.kvcluster.history.HistoryJudge.Judgement;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ final class LostDiskE2E {
 
     @Test
     void aDeletedVolumeIsFilledFromTheOthersAndItsNodeAnswersNothingBeforeItsProof() {
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "lost");
         cluster.apply(Spec.of(target).with("partitions", PARTITIONS));
         cluster.awaitSettled();
@@ -75,7 +75,7 @@ final class LostDiskE2E {
                     .publish();
             OperationsInFlight.assertNothingElseFailed(report, loss);
             PreloadedKeys.assertHeld(cluster, newest);
-            Judgement judgement = judge.judge(report.history());
+            CheckResults judgement = judge.check(report.history());
             assertThat(judgement.passed()).as("%s", judgement).isTrue();
         }
         CopyLog.of(cluster, victim).assertProvedBeforeAnswering(PARTITIONS);

@@ -16,8 +16,8 @@ import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
-import io.kvcluster.history.HistoryJudge.Judgement;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +40,7 @@ final class NodeLostE2E {
 
     @Test
     void thePartitionsOfALostMachineMoveToOthersAndWhenItReturnsItJoinsAnew() {
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "silent");
         cluster.apply(Spec.of(target)
                 .with("replicas", 4)
@@ -94,7 +94,7 @@ final class NodeLostE2E {
             assertThat(restored).as("not before replaceAfter").isGreaterThan(REPLACE_AFTER);
             OperationsInFlight.assertNothingElseFailed(report, loss.noticedAfter(target.unnoticedLoss()));
             PreloadedKeys.assertHeld(cluster, newest);
-            Judgement judgement = judge.judge(report.history());
+            CheckResults judgement = judge.check(report.history());
             assertThat(judgement.passed()).as("%s", judgement).isTrue();
         }
         assertThat(cluster.status().orElseThrow().members()).hasSize(4);

@@ -14,8 +14,8 @@ import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
-import io.kvcluster.history.HistoryJudge.Judgement;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +42,7 @@ final class NodePartitionedE2E {
     @Test
     void oneNodeCutOffByAPartitionServesNoQuorumWhileTheMajorityDoes() {
         // Proves itself on the known-bad histories, or throws.
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = Cluster.shared(target);
         List<NodeClient> nodes = cluster.nodes();
         NodeClient lonely = nodes.getLast();
@@ -79,7 +79,7 @@ final class NodePartitionedE2E {
                         report.firstSuccessAfter(partition).toMillis())
                 .with("longestGapMillis", report.longestGap().toMillis())
                 .publish();
-        Judgement judgement = judge.judge(report.history());
+        CheckResults judgement = judge.check(report.history());
         assertThat(judgement.passed()).as("%s", judgement).isTrue();
         assertThat(report.unknownOutside(List.of(partition), EXCUSED)).isEmpty();
         assertThat(report.failuresBegunBefore(partition)).hasSizeLessThanOrEqualTo(12);

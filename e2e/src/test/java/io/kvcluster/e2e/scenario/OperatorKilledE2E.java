@@ -15,8 +15,8 @@ import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
-import io.kvcluster.history.HistoryJudge.Judgement;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ final class OperatorKilledE2E {
      */
     private void whileItIsKilled(
             Cluster cluster, String what, int leastKills, Supplier<Optional<FaultInterval>> change) {
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         AtomicInteger kills = new AtomicInteger();
         try (ScheduledExecutorService killer = Executors.newSingleThreadScheduledExecutor();
                 RingWatch record = RingWatch.of(cluster);
@@ -155,7 +155,7 @@ final class OperatorKilledE2E {
             loss.ifPresentOrElse(
                     fault -> OperationsInFlight.assertNothingElseFailed(report, fault),
                     () -> assertThat(report.failures()).isEmpty());
-            Judgement judgement = judge.judge(report.history());
+            CheckResults judgement = judge.check(report.history());
             assertThat(judgement.passed()).as("%s", judgement).isTrue();
         }
     }

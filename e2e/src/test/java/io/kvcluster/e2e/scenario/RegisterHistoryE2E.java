@@ -14,8 +14,8 @@ import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
-import io.kvcluster.history.HistoryJudge.Judgement;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ final class RegisterHistoryE2E {
     @Test
     void whatClientsSeeAtQuorumIsLinearizableWhileNodesAreKilledAndPaused() {
         // Proves itself on the known-bad histories, or throws.
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = Cluster.shared(target);
         List<String> pods = cluster.podNames();
         long seconds = Settings.number("history.seconds", DEFAULT_SECONDS);
@@ -81,7 +81,7 @@ final class RegisterHistoryE2E {
                 .with("p99Micros", report.percentileMicros(99))
                 .with("slowness", slower)
                 .publish();
-        Judgement judgement = judge.judge(report.history());
+        CheckResults judgement = judge.check(report.history());
         assertThat(judgement.passed()).as("%s", judgement).isTrue();
         assertThat(faults).hasSizeGreaterThanOrEqualTo(2);
         assertThat(report.rateOutside(faults, Duration.ZERO)).isPositive();

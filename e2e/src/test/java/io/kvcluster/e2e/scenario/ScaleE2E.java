@@ -13,8 +13,8 @@ import io.kvcluster.e2e.traffic.Acknowledged;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
-import io.kvcluster.history.HistoryJudge.Judgement;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +36,7 @@ final class ScaleE2E {
 
     @Test
     void threeMembersBecomeSixAndThreeAgainAndNoOperationFails() {
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = cluster("scaled");
         Map<String, String> before = cluster.incarnations();
         PreloadedKeys.fill(cluster);
@@ -69,7 +69,7 @@ final class ScaleE2E {
                     .publish();
             assertThat(report.failures()).isEmpty();
             PreloadedKeys.assertHeld(cluster, newest);
-            Judgement judgement = judge.judge(report.history());
+            CheckResults judgement = judge.check(report.history());
             assertThat(judgement.passed()).as("%s", judgement).isTrue();
         }
         assertThat(cluster.claims()).as("reclaim Delete").hasSize(3);

@@ -23,8 +23,8 @@ import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
-import io.kvcluster.history.HistoryJudge.Judgement;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +73,7 @@ final class SingleLeaderE2E {
     @Test
     @Tag(Timing.TAG)
     void followersRefuseWritesAndOneOfThemTakesOverWhenTheLeaderIsKilled() {
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "led");
         cluster.apply(spec().with("mode", "SingleLeader").with("quorums", Map.of("write", 2)));
         cluster.awaitSettled();
@@ -111,7 +111,7 @@ final class SingleLeaderE2E {
                 .with("p99Micros", report.percentileMicros(99))
                 .with("slowness", slower)
                 .publish();
-        Judgement judgement = judge.judge(report.history());
+        CheckResults judgement = judge.check(report.history());
         assertThat(judgement.passed()).as("%s", judgement).isTrue();
         assertThat(report.failures().size() - report.unknown()).isZero();
         Duration median = everyKey.stream().sorted().toList().get((everyKey.size() - 1) / 2);
@@ -169,7 +169,7 @@ final class SingleLeaderE2E {
 
     @Test
     void modeAndQuorumsChangeUnderLoadWithoutAFailedOperation() {
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "modes");
         cluster.apply(spec());
         cluster.awaitSettled();
@@ -195,7 +195,7 @@ final class SingleLeaderE2E {
                 .with("longestGapMillis", report.longestGap().toMillis())
                 .with("p99Micros", report.percentileMicros(99))
                 .publish();
-        Judgement judgement = judge.judge(report.history());
+        CheckResults judgement = judge.check(report.history());
         assertThat(judgement.passed()).as("%s", judgement).isTrue();
         assertThat(report.failures()).isEmpty();
         cluster.delete();

@@ -23,8 +23,8 @@ import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
-import io.kvcluster.history.HistoryJudge.Judgement;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +114,7 @@ final class StrongE2E {
     }
 
     private void history() {
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         long seconds = Settings.number("strong.seconds", DEFAULT_SECONDS);
         List<Duration> everyKey = new ArrayList<>();
         NodeFaults nodes = new NodeFaults(target);
@@ -167,7 +167,7 @@ final class StrongE2E {
                 .with("mismatches", counted.mismatches())
                 .with("slowness", slower)
                 .publish();
-        Judgement judgement = judge.judge(report.history());
+        CheckResults judgement = judge.check(report.history());
         assertThat(judgement.passed()).as("%s", judgement).isTrue();
         assertThat(counted.wrong()).isEmpty();
         assertThat(counted.steps()).as("a run that shows little proves little").isGreaterThan(100);

@@ -24,7 +24,7 @@ import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
+import io.kvcluster.history.HistoryChecker;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
@@ -63,7 +63,7 @@ final class VolumesE2E {
                 .with("storage", Map.of("size", "256Mi", "reclaim", "Quarantine")));
         cluster.awaitSettled();
         fill(cluster, "first");
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         Optional<JsonNode> plan = target.operatorConsole().map(console -> planned(console, cluster, 5));
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("again"))) {
             int copies = scale(cluster, 5);
@@ -99,7 +99,7 @@ final class VolumesE2E {
             assertThat(cluster.podNames()).hasSize(5);
             TrafficReport report = traffic.stop();
             assertThat(report.failures()).isEmpty();
-            assertThat(judge.judge(report.history()).passed()).isTrue();
+            assertThat(judge.check(report.history()).passed()).isTrue();
         }
         assertHeld(cluster, "first", "second", "third");
         cluster.patchSpec("{\"storage\": {\"reclaim\": \"Delete\"}}");

@@ -14,8 +14,8 @@ import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.Traffic;
 import io.kvcluster.e2e.traffic.TrafficPlan;
 import io.kvcluster.e2e.traffic.TrafficReport;
-import io.kvcluster.history.HistoryJudge;
-import io.kvcluster.history.HistoryJudge.Judgement;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.HistoryChecker.CheckResults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ final class ZoneLostE2E {
     @Test
     void twoZonesServeOneMemberIsGivenUpAndTheOtherWhenAHumanSaysSo() {
         assertThat(target.zones()).as("zones of the target").hasSizeGreaterThanOrEqualTo(3);
-        HistoryJudge judge = HistoryJudge.linearizable();
+        HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = new Cluster(target, "zonelost");
         cluster.apply(Spec.of(target)
                 .with("replicas", 6)
@@ -80,7 +80,7 @@ final class ZoneLostE2E {
                     .publish();
             OperationsInFlight.assertNothingElseFailed(report, loss.noticedAfter(target.unnoticedLoss()));
             PreloadedKeys.assertHeld(cluster, traffic.newestAcknowledged());
-            Judgement judgement = judge.judge(report.history());
+            CheckResults judgement = judge.check(report.history());
             assertThat(judgement.passed()).as("%s", judgement).isTrue();
         }
         assertThat(cluster.status().orElseThrow().members()).hasSize(6);

@@ -50,7 +50,7 @@ final class LocalTarget implements Target {
                 "start of local mode",
                 () -> LocalCluster.start(
                         LocalConfig.of(FOLDER, LocalConfig.Ports.FREE, List.of(nodes()), this::startedOperator)
-                                .forExperiments()));
+                                .withFaultInjection()));
         injected.clear();
         client = cluster.client();
     }
@@ -243,7 +243,7 @@ final class LocalTarget implements Target {
     @Override
     public void killNode(String pod) {
         RunningPod running = cluster.pod(pod).orElseThrow();
-        cluster.switchOff(pod);
+        cluster.powerOff(pod);
         awaitEnd(running);
     }
 
@@ -284,7 +284,7 @@ final class LocalTarget implements Target {
 
     @Override
     public void startNode(String pod) {
-        cluster.switchOn(pod);
+        cluster.powerOn(pod);
     }
 
     @Override

@@ -18,7 +18,7 @@ import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.tracing.OtlpReceiver.Span;
 import io.kvcluster.local.LocalCluster;
 import io.kvcluster.local.LocalConfig;
-import io.kvcluster.local.OperatorProcess;
+import io.kvcluster.local.OperatorLauncher;
 import io.kvcluster.node.NodeMain;
 import io.kvcluster.operator.OperatorMain;
 import io.kvcluster.proto.admin.AddressHint;
@@ -146,7 +146,7 @@ final class TracingAgentE2E {
     void theOperatorExportsNoKeysOrProbes() throws Exception {
         int port = freePort();
         LocalConfig config =
-                LocalConfig.of(directory.resolve("cluster"), LocalConfig.Ports.FREE, List.of(), OperatorProcess.NONE);
+                LocalConfig.of(directory.resolve("cluster"), LocalConfig.Ports.FREE, List.of(), OperatorLauncher.NONE);
         try (LocalCluster api = LocalCluster.start(config);
                 OtlpReceiver receiver = new OtlpReceiver();
                 TracedProcess operator = new TracedProcess(
@@ -279,7 +279,7 @@ final class TracingAgentE2E {
                     .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             NodeStatus node =
                     admin.watchStatus(WatchStatusRequest.getDefaultInstance()).next();
-            RingChange.Result ring = RingChange.first(new RingChange.First(
+            RingChange.Result ring = RingChange.first(new RingChange.InitialRing(
                     "traced",
                     "11111111-1111-4111-8111-111111111111",
                     List.of(new RingChange.NewMember(
@@ -295,7 +295,7 @@ final class TracingAgentE2E {
                             .setDurability("Fsync")
                             .build()));
             PushRingResponse response = admin.pushRing(PushRingRequest.newBuilder()
-                    .setRing(((RingChange.Made) ring).ring().table())
+                    .setRing(((RingChange.Created) ring).ring().table())
                     .addHints(AddressHint.newBuilder()
                             .setStoreId(node.getStoreId())
                             .setAddress(HOST))

@@ -216,8 +216,8 @@ public final class Traffic implements AutoCloseable {
                 return;
             }
             String value = name + "-" + written++;
-            var operation =
-                    recorder.invoke(name, key, Action.replace(found.value().toStringUtf8(), value));
+            var operation = recorder.invoke(
+                    name, key, Action.compareAndSet(found.value().toStringUtf8(), value));
             var seen = recorder.invoke(name + CONDITION_READER, key, Action.get());
             switch (client.putIf(
                     new Condition.Version(found.version()), bytes, ByteString.copyFromUtf8(value), options)) {

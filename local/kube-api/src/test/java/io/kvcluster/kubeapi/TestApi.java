@@ -25,7 +25,7 @@ public record TestApi(ObjectStore store, Resources resources, ApiServer server) 
         if (resources.find(BuiltInKinds.NAMESPACE, "", "default").isEmpty()) {
             ObjectNode namespace = Json.object();
             Json.metadata(namespace).put("name", "default");
-            resources.create(BuiltInKinds.NAMESPACE, "", namespace, WriteOptions.by("test"));
+            resources.create(BuiltInKinds.NAMESPACE, "", namespace, WriteOptions.forManager("test"));
         }
         ApiServer server = ApiServer.start(resources, PodLogs.NONE, Clock.systemUTC(), 0);
         return new TestApi(store, resources, server);

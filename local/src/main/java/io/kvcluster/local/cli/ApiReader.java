@@ -20,8 +20,8 @@ final class ApiReader implements AutoCloseable {
     private final String url;
 
     /** @throws LocalException if no cluster is running in the state directory */
-    ApiReader(StateFolder folder) throws IOException {
-        if (folder.running().isEmpty()) {
+    ApiReader(StateDirectory folder) throws IOException {
+        if (folder.runningProcess().isEmpty()) {
             throw new LocalException("no local cluster is running in " + folder.path()
                     + ". Start one with \"kv local up\", or select another state directory with --dir DIR.");
         }

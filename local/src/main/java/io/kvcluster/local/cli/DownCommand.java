@@ -14,28 +14,28 @@ import picocli.CommandLine.Spec;
 @Command(name = "down", mixinStandardHelpOptions = true, description = "Stop the local cluster and keep its data.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class DownCommand implements Callable<Integer> {
-    private static final int LIMIT_SECONDS = 60;
+    private static final int STOP_TIMEOUT_SECONDS = 60;
 
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    private StateFolder folder = new StateFolder();
+    private StateDirectory folder = new StateDirectory();
 
     @Override
     public Integer call() throws Exception {
-        Optional<ProcessHandle> running = folder.running();
+        Optional<ProcessHandle> running = folder.runningProcess();
         if (running.isEmpty()) {
             spec.commandLine().getOut().println("no local cluster is running in " + folder.path());
             return 0;
         }
         running.get().destroy();
         try {
-            running.get().onExit().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            running.get().onExit().get(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new LocalException(
-                    "the local cluster (process " + running.get().pid() + ") did not stop within " + LIMIT_SECONDS
-                            + " s; see " + folder.path().resolve("local.log"),
+                    "the local cluster (process " + running.get().pid() + ") did not stop within "
+                            + STOP_TIMEOUT_SECONDS + " s; see " + folder.path().resolve("local.log"),
                     e);
         }
         spec.commandLine().getOut().println("Stopped. Data is kept in " + folder.path());

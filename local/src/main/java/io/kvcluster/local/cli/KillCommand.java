@@ -21,7 +21,7 @@ final class KillCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private StateFolder folder = new StateFolder();
+    private StateDirectory folder = new StateDirectory();
 
     @Option(
             names = {"-n", "--namespace"},
@@ -34,7 +34,7 @@ final class KillCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        ProcessHandle process = folder.pods()
+        ProcessHandle process = folder.podProcesses()
                 .find(namespace + "/" + node)
                 .orElseThrow(() -> new LocalException("pod \"" + node + "\" is not running in namespace \"" + namespace
                         + "\". List the pods with \"kv local status\"."));

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class LogsCommand implements Callable<Integer> {
     @Mixin
-    private StateFolder folder = new StateFolder();
+    private StateDirectory folder = new StateDirectory();
 
     @Option(
             names = {"-n", "--namespace"},

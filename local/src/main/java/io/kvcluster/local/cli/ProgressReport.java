@@ -12,22 +12,22 @@ import java.time.Duration;
 
 /** Prints startup progress while waiting for a KvCluster to become available. */
 final class ProgressReport {
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final LocalCluster cluster;
     private final PrintWriter out;
     private final long startNanos = System.nanoTime();
-    private String last = "";
+    private String lastLine = "";
 
     ProgressReport(LocalCluster cluster, PrintWriter out) {
         this.cluster = cluster;
         this.out = out;
     }
 
-    void say(String line) {
-        if (!line.equals(last)) {
+    void print(String line) {
+        if (!line.equals(lastLine)) {
             out.printf("%5.1f s  %s%n", (System.nanoTime() - startNanos) / 1e9, line);
-            last = line;
+            lastLine = line;
         }
     }
 
@@ -38,43 +38,43 @@ final class ProgressReport {
      * @throws LocalException if the cluster is not available within the timeout; the message includes the last progress
      *     line
      */
-    void untilAvailable(ExampleFile.ClusterName name, Duration limit) throws InterruptedException {
-        ResourceKind kind = kind(cluster);
-        long end = System.nanoTime() + limit.toNanos();
+    void awaitAvailable(ExampleFile.ClusterName name, Duration timeout) throws InterruptedException {
+        ResourceKind kind = kvClusterKind(cluster);
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
             ObjectNode found = cluster.resources().get(kind, name.namespace(), name.name());
             JsonNode available = condition(found, "Available");
-            boolean is = Json.text(available, "status").equals("True");
+            boolean isAvailable = Json.text(available, "status").equals("True");
             long wanted = Json.at(found, "spec", "replicas").asInt();
-            long ready = ready(name);
+            long ready = countReadyPods(name);
             String state = name.name() + ": " + ready + " of " + wanted + " pods ready, ring epoch "
                     + Json.at(found, "status", "ring", "epoch").asInt(0);
-            if (is && ready >= wanted) {
-                say(name.name() + ": available");
+            if (isAvailable && ready >= wanted) {
+                print(name.name() + ": available");
                 return;
             }
-            String reason = is ? "" : Json.text(available, "message");
-            say(state + (reason.isEmpty() ? "" : "; " + reason));
-            if (System.nanoTime() > end) {
-                if (is && ready > 0) {
+            String reason = isAvailable ? "" : Json.text(available, "message");
+            print(state + (reason.isEmpty() ? "" : "; " + reason));
+            if (System.nanoTime() > deadlineNanos) {
+                if (isAvailable && ready > 0) {
                     return; // Available but degraded; the last progress line shows the number of ready pods.
                 }
-                throw new LocalException("the cluster is not available after " + limit.toSeconds() + " s: " + last
+                throw new LocalException("the cluster is not available after " + timeout.toSeconds() + " s: " + lastLine
                         + ". See the pod logs in " + cluster.kubeconfig().resolveSibling("logs")
                         + ", or allow more time with --wait SECONDS.");
             }
-            Thread.sleep(LOOK_AGAIN);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
-    private long ready(ExampleFile.ClusterName name) {
-        LabelSelector ours = LabelSelector.parse("kvcluster.io/cluster=" + name.name());
+    private long countReadyPods(ExampleFile.ClusterName name) {
+        LabelSelector selector = LabelSelector.parse("kvcluster.io/cluster=" + name.name());
         return cluster.pods().stream()
-                .filter(pod -> pod.ready() && pod.namespace().equals(name.namespace()) && ours.test(pod.pod()))
+                .filter(pod -> pod.ready() && pod.namespace().equals(name.namespace()) && selector.test(pod.pod()))
                 .count();
     }
 
-    static ResourceKind kind(LocalCluster cluster) {
+    static ResourceKind kvClusterKind(LocalCluster cluster) {
         return cluster.resources()
                 .catalog()
                 .all()

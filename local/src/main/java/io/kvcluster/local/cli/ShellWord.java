@@ -9,7 +9,7 @@ final class ShellWord {
     private ShellWord() {}
 
     /** Returns the value, single-quoted if it contains whitespace or shell metacharacters. */
-    static String of(Object value) {
+    static String quote(Object value) {
         String text = value.toString();
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }

@@ -18,7 +18,7 @@ final class StatusCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private StateFolder folder = new StateFolder();
+    private StateDirectory folder = new StateDirectory();
 
     @Override
     public Integer call() throws Exception {
@@ -28,7 +28,7 @@ final class StatusCommand implements Callable<Integer> {
             out.print(TextTable.of(api.table("/api/v1/pods")));
         }
         out.println();
-        out.println("export KUBECONFIG=" + ShellWord.of(folder.kubeconfig()));
+        out.println("export KUBECONFIG=" + ShellWord.quote(folder.kubeconfig()));
         return 0;
     }
 }

@@ -34,13 +34,13 @@ import picocli.CommandLine.Spec;
         description = "Start the local cluster in the foreground. Press Ctrl-C to stop it. Data is kept between runs.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class UpCommand implements Callable<Integer> {
-    private static final Path FIRST = Path.of("examples", "three-zones.yaml");
+    private static final Path DEFAULT_EXAMPLE = Path.of("examples", "three-zones.yaml");
 
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    private StateFolder folder = new StateFolder();
+    private StateDirectory folder = new StateDirectory();
 
     @Option(
             names = "--example",
@@ -87,7 +87,7 @@ final class UpCommand implements Callable<Integer> {
             description = "Maximum time to wait for the KvCluster to become available (default: ${DEFAULT-VALUE}).")
     private int waitSeconds;
 
-    private volatile String console = "";
+    private volatile String consoleUrl = "";
 
     @Override
     public Integer call() throws Exception {
@@ -95,23 +95,25 @@ final class UpCommand implements Callable<Integer> {
         // Must be set before the first logger is created.
         System.setProperty(
                 "kvcluster.local.log", folder.path().resolve("local.log").toString());
-        LocalConfig config = LocalConfig.of(folder.path(), ports(), java.util.List.of(image(out)), this::operator);
+        LocalConfig config = LocalConfig.of(folder.path(), ports(), java.util.List.of(image(out)), this::startOperator);
         CountDownLatch closed = new CountDownLatch(1);
         LocalCluster cluster = LocalCluster.start(config);
         Thread hook = new Thread(() -> stop(cluster, out, closed), "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         folder.markUp();
         ProgressReport progress = new ProgressReport(cluster, out);
-        progress.say("Kubernetes API at " + cluster.url() + ", state directory " + folder.path());
+        progress.print("Kubernetes API at " + cluster.url() + ", state directory " + folder.path());
         Optional<ExampleFile.ClusterName> name = Optional.ofNullable(example)
                 .flatMap(file -> ExampleFile.create(file, cluster.resources()))
                 .or(() -> firstCluster(cluster))
-                .or(() -> empty ? Optional.empty() : ExampleFile.create(home().resolve(FIRST), cluster.resources()));
+                .or(() -> empty
+                        ? Optional.empty()
+                        : ExampleFile.create(home().resolve(DEFAULT_EXAMPLE), cluster.resources()));
         if (name.isPresent()) {
-            progress.untilAvailable(name.get(), Duration.ofSeconds(waitSeconds));
+            progress.awaitAvailable(name.get(), Duration.ofSeconds(waitSeconds));
             expose(cluster, name.get());
         }
-        show(cluster, name, out);
+        printNextSteps(cluster, name, out);
         closed.await();
         return 0;
     }
@@ -138,14 +140,14 @@ final class UpCommand implements Callable<Integer> {
         return Path.of(System.getProperty("kvcluster.home", "."));
     }
 
-    private AutoCloseable operator(io.fabric8.kubernetes.client.KubernetesClient client) {
+    private AutoCloseable startOperator(io.fabric8.kubernetes.client.KubernetesClient client) {
         Operator operator = Operator.start(OperatorConfig.inProcess(StorageNodes.IMAGE), client);
-        console = "http://localhost:" + operator.httpPort() + "/console";
+        consoleUrl = "http://localhost:" + operator.httpPort() + "/console";
         return operator;
     }
 
     private static Optional<ExampleFile.ClusterName> firstCluster(LocalCluster cluster) {
-        return cluster.resources().list(ProgressReport.kind(cluster), "").stream()
+        return cluster.resources().list(ProgressReport.kvClusterKind(cluster), "").stream()
                 .map(object -> new ExampleFile.ClusterName(
                         Json.text(object, "metadata", "namespace"), Json.text(object, "metadata", "name")))
                 .findFirst();
@@ -163,8 +165,8 @@ final class UpCommand implements Callable<Integer> {
                 .ifPresent(service -> cluster.expose(name.namespace(), service));
     }
 
-    private void show(LocalCluster cluster, Optional<ExampleFile.ClusterName> name, PrintWriter out) {
-        ResourceKind kind = ProgressReport.kind(cluster);
+    private void printNextSteps(LocalCluster cluster, Optional<ExampleFile.ClusterName> name, PrintWriter out) {
+        ResourceKind kind = ProgressReport.kvClusterKind(cluster);
         out.println();
         out.println("$ kubectl get kvclusters");
         out.print(TextTable.of(Tables.of(
@@ -177,18 +179,18 @@ final class UpCommand implements Callable<Integer> {
         String server = cluster.grpcPort() == 50051 ? "" : " --server localhost:" + cluster.grpcPort();
         out.println();
         out.println("Try these commands in another terminal:");
-        out.println("  export KUBECONFIG=" + ShellWord.of(cluster.kubeconfig()));
+        out.println("  export KUBECONFIG=" + ShellWord.quote(cluster.kubeconfig()));
         out.println("  kubectl get pods -o wide; kubectl describe kvc "
                 + name.map(ExampleFile.ClusterName::name).orElse(""));
         if (name.isPresent()) {
             out.println("  curl -X PUT '" + http + "/kv/key1?consistency=quorum' -d '{\"value\":\"value1\"}'");
             out.println("  curl '" + http + "/kv/key1?consistency=quorum'");
-            String kv = ShellWord.of(System.getProperty("kvcluster.command", "bin/kv"));
+            String kv = ShellWord.quote(System.getProperty("kvcluster.command", "bin/kv"));
             out.println(
                     "  " + kv + server + " put key2 value2; " + kv + server + " get key2; " + kv + server + " status");
             out.println("  " + kv + " local kill NODE      # the node restarts and keeps its data");
         }
-        out.println("Web console: " + console);
+        out.println("Web console: " + consoleUrl);
         out.println("Ctrl-C stops everything. Data is kept for the next start.");
         out.flush();
     }

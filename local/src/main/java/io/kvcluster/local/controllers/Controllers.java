@@ -25,7 +25,7 @@ public final class Controllers implements AutoCloseable {
         EventRecorder events = new EventRecorder(resources, clock, "controllers");
         this.controllers = List.of(
                 new NamespaceController(),
-                new DefinitionController(),
+                new CrdController(),
                 new GarbageCollector(),
                 new StatefulSetController(events, clock),
                 new VolumeController(volumes),
@@ -39,13 +39,13 @@ public final class Controllers implements AutoCloseable {
 
     /** @param volumes parent directory of the directories that back bound PVCs */
     public static Controllers start(Resources resources, Path volumes, Clock clock) {
-        VolumeLocations.correct(resources, volumes);
+        VolumeLocations.relocate(resources, volumes);
         return new Controllers(resources, volumes, clock);
     }
 
     private void loop() {
         while (!stopping) {
-            try (Watch watch = resources.watchEverything()) {
+            try (Watch watch = resources.watchAll()) {
                 while (!stopping && !watch.ended()) {
                     controllers.forEach(this::run);
                     if (watch.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS) != null) {

@@ -14,24 +14,24 @@ import java.util.Map;
  * tried immediately.
  */
 final class CreationBackOff {
-    private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final Duration DELAY = Duration.ofSeconds(5);
 
     private final Clock clock;
-    private final Map<String, Instant> pauseEnds = new HashMap<>();
+    private final Map<String, Instant> retryAfter = new HashMap<>();
 
     CreationBackOff(Clock clock) {
         this.clock = clock;
     }
 
-    boolean isPaused(JsonNode set, String pod) {
-        Instant end = pauseEnds.get(key(set, pod));
+    boolean isBackingOff(JsonNode set, String pod) {
+        Instant end = retryAfter.get(key(set, pod));
         return end != null && clock.instant().isBefore(end);
     }
 
-    void refused(JsonNode set, String pod) {
+    void recordFailure(JsonNode set, String pod) {
         Instant now = clock.instant();
-        pauseEnds.values().removeIf(now::isAfter);
-        pauseEnds.put(key(set, pod), now.plus(PAUSE));
+        retryAfter.values().removeIf(now::isAfter);
+        retryAfter.put(key(set, pod), now.plus(DELAY));
     }
 
     private static String key(JsonNode set, String pod) {

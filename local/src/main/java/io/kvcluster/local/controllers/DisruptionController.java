@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Updates the status of PodDisruptionBudgets, which the API server uses to admit evictions. */
 final class DisruptionController implements Controller {
-    private static final WriteOptions OPTIONS = WriteOptions.by("disruption-controller");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("disruption-controller");
 
     @Override
     public void reconcile(Resources resources) {
@@ -25,8 +25,8 @@ final class DisruptionController implements Controller {
             int healthy = (int) pods.stream()
                     .filter(pod -> StatefulSetController.isReady(pod) && !KubeObject.isDeleting(pod))
                     .count();
-            int wanted = wanted(resources, pods);
-            int desired = desired(budget, wanted);
+            int wanted = expectedPods(resources, pods);
+            int desired = desiredHealthy(budget, wanted);
             ObjectNode status = Json.child(budget.deepCopy(), "status");
             status.put("expectedPods", isCount(budget, "minAvailable") ? pods.size() : wanted)
                     .put("currentHealthy", healthy)
@@ -49,7 +49,7 @@ final class DisruptionController implements Controller {
      * Returns the total desired replicas of the StatefulSets that own these pods. As in Kubernetes, a StatefulSet that
      * currently has no pods is not counted.
      */
-    private static int wanted(Resources resources, List<ObjectNode> pods) {
+    private static int expectedPods(Resources resources, List<ObjectNode> pods) {
         return pods.stream()
                 .flatMap(pod -> resources.list(BuiltInKinds.STATEFUL_SET, KubeObject.namespace(pod)).stream()
                         .filter(set -> KubeObject.isOwnedBy(pod, set)))
@@ -62,16 +62,16 @@ final class DisruptionController implements Controller {
         return Json.at(budget, "spec", field).isNumber();
     }
 
-    private static int desired(JsonNode budget, int pods) {
+    private static int desiredHealthy(JsonNode budget, int pods) {
         JsonNode least = Json.at(budget, "spec", "minAvailable");
         if (Json.present(least)) {
-            return number(least, pods);
+            return resolveIntOrPercent(least, pods);
         }
         JsonNode most = Json.at(budget, "spec", "maxUnavailable");
-        return Json.present(most) ? Math.max(0, pods - number(most, pods)) : 0;
+        return Json.present(most) ? Math.max(0, pods - resolveIntOrPercent(most, pods)) : 0;
     }
 
-    private static int number(JsonNode value, int pods) {
+    private static int resolveIntOrPercent(JsonNode value, int pods) {
         String text = value.asText();
         return text.endsWith("%")
                 ? (int) Math.ceil(Integer.parseInt(text.substring(0, text.length() - 1)) * pods / 100.0)

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** Maintains the Endpoints and the EndpointSlice of each Service that has a selector. */
 final class EndpointsController implements Controller {
-    private static final WriteOptions OPTIONS = WriteOptions.by("endpoint-controller");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("endpoint-controller");
 
     @Override
     public void reconcile(Resources resources) {
@@ -45,7 +45,7 @@ final class EndpointsController implements Controller {
         if (known.isEmpty()) {
             ObjectNode object = content.deepCopy();
             Json.metadata(object).put("name", name);
-            KubeObject.own(object, BuiltInKinds.SERVICE, service);
+            KubeObject.setOwner(object, BuiltInKinds.SERVICE, service);
             resources.create(kind, namespace, object, OPTIONS);
             return;
         }

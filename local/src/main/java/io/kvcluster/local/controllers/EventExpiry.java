@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /** Deletes events after one hour, as kube-apiserver does. */
 final class EventExpiry implements Controller {
-    private static final Duration KEPT = Duration.ofHours(1);
+    private static final Duration TTL = Duration.ofHours(1);
 
     private final Clock clock;
 
@@ -20,13 +20,13 @@ final class EventExpiry implements Controller {
 
     @Override
     public void reconcile(Resources resources) {
-        String oldest = clock.instant().minus(KEPT).toString();
+        String oldest = clock.instant().minus(TTL).toString();
         for (ObjectNode event : resources.list(BuiltInKinds.EVENT, "")) {
             String last = Json.text(event, "lastTimestamp");
             String seen = last.isEmpty() ? Json.text(event, "metadata", "creationTimestamp") : last;
             if (seen.compareTo(oldest) < 0) {
                 resources.delete(
-                        BuiltInKinds.EVENT, KubeObject.namespace(event), KubeObject.name(event), DeleteOptions.PLAIN);
+                        BuiltInKinds.EVENT, KubeObject.namespace(event), KubeObject.name(event), DeleteOptions.DEFAULT);
             }
         }
     }

@@ -42,7 +42,7 @@ public final class EventRecorder {
         String namespace = KubeObject.namespace(object);
         String name = KubeObject.name(object) + "."
                 + Integer.toHexString((KubeObject.uid(object) + reason + message).hashCode());
-        WriteOptions options = WriteOptions.by(component);
+        WriteOptions options = WriteOptions.forManager(component);
         try {
             Optional<ObjectNode> known = resources.find(BuiltInKinds.EVENT, namespace, name);
             if (known.isPresent()) {

@@ -19,9 +19,9 @@ import java.util.Map;
 final class GarbageCollector implements Controller {
     private static final String FOREGROUND = "foregroundDeletion";
     private static final String ORPHAN = "orphan";
-    private static final WriteOptions OPTIONS = WriteOptions.by("garbage-collector");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("garbage-collector");
 
-    private record Found(ResourceKind kind, ObjectNode object) {
+    private record TypedObject(ResourceKind kind, ObjectNode object) {
         String namespace() {
             return KubeObject.namespace(object);
         }
@@ -33,46 +33,47 @@ final class GarbageCollector implements Controller {
 
     @Override
     public void reconcile(Resources resources) {
-        Map<String, Found> byUid = new HashMap<>();
+        Map<String, TypedObject> byUid = new HashMap<>();
         resources
-                .everything()
+                .listAll()
                 .forEach((kind, objects) ->
-                        objects.forEach(object -> byUid.put(KubeObject.uid(object), new Found(kind, object))));
-        for (Found found : List.copyOf(byUid.values())) {
+                        objects.forEach(object -> byUid.put(KubeObject.uid(object), new TypedObject(kind, object))));
+        for (TypedObject found : List.copyOf(byUid.values())) {
             JsonNode owners = Json.at(found.object(), "metadata", "ownerReferences");
             if (!owners.isEmpty() && !KubeObject.isDeleting(found.object())) {
                 collect(resources, found, owners, byUid);
             }
         }
-        for (Found found : byUid.values()) {
+        for (TypedObject found : byUid.values()) {
             if (KubeObject.isDeleting(found.object())) {
-                release(resources, found, byUid);
+                removeFinalizerIfDone(resources, found, byUid);
             }
         }
     }
 
-    private static void collect(Resources resources, Found found, JsonNode owners, Map<String, Found> byUid) {
+    private static void collect(
+            Resources resources, TypedObject found, JsonNode owners, Map<String, TypedObject> byUid) {
         boolean anyLeft = false;
         boolean waitedFor = false;
         for (JsonNode reference : owners) {
-            Found owner = byUid.get(Json.text(reference, "uid"));
+            TypedObject owner = byUid.get(Json.text(reference, "uid"));
             if (owner != null) {
                 anyLeft = true;
                 waitedFor |=
                         KubeObject.isDeleting(owner.object()) && KubeObject.hasFinalizer(owner.object(), FOREGROUND);
                 if (KubeObject.isDeleting(owner.object()) && KubeObject.hasFinalizer(owner.object(), ORPHAN)) {
-                    disown(resources, found, KubeObject.uid(owner.object()));
+                    removeOwnerReference(resources, found, KubeObject.uid(owner.object()));
                     return;
                 }
             }
         }
         if (!anyLeft || waitedFor && owners.size() == 1) {
             resources.delete(
-                    found.kind(), found.namespace(), found.name(), DeleteOptions.only(KubeObject.uid(found.object())));
+                    found.kind(), found.namespace(), found.name(), DeleteOptions.ifUid(KubeObject.uid(found.object())));
         }
     }
 
-    private static void disown(Resources resources, Found found, String ownerUid) {
+    private static void removeOwnerReference(Resources resources, TypedObject found, String ownerUid) {
         resources.edit(found.kind(), found.namespace(), found.name(), "", OPTIONS, object -> {
             if (Json.at(object, "metadata", "ownerReferences") instanceof ArrayNode references) {
                 for (int i = references.size() - 1; i >= 0; i--) {
@@ -84,7 +85,7 @@ final class GarbageCollector implements Controller {
         });
     }
 
-    private static void release(Resources resources, Found owner, Map<String, Found> byUid) {
+    private static void removeFinalizerIfDone(Resources resources, TypedObject owner, Map<String, TypedObject> byUid) {
         for (String finalizer : List.of(FOREGROUND, ORPHAN)) {
             boolean held =
                     byUid.values().stream().anyMatch(found -> KubeObject.isOwnedBy(found.object(), owner.object()));
@@ -95,7 +96,7 @@ final class GarbageCollector implements Controller {
                         owner.name(),
                         "",
                         OPTIONS,
-                        object -> KubeObject.removeText(Json.at(object, "metadata", "finalizers"), finalizer));
+                        object -> KubeObject.removeString(Json.at(object, "metadata", "finalizers"), finalizer));
                 return;
             }
         }

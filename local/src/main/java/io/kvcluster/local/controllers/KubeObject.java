@@ -34,7 +34,7 @@ final class KubeObject {
         return false;
     }
 
-    static void own(ObjectNode object, ResourceKind kind, JsonNode owner) {
+    static void setOwner(ObjectNode object, ResourceKind kind, JsonNode owner) {
         Json.metadata(object)
                 .putArray("ownerReferences")
                 .addObject()
@@ -56,7 +56,7 @@ final class KubeObject {
     }
 
     /** Removes all occurrences of a string from a JSON array. */
-    static void removeText(JsonNode list, String text) {
+    static void removeString(JsonNode list, String text) {
         for (int i = list.size() - 1; i >= 0; i--) {
             if (list.get(i).asText().equals(text)) {
                 ((com.fasterxml.jackson.databind.node.ArrayNode) list).remove(i);

@@ -14,13 +14,13 @@ import java.util.List;
  * removes its finalizer.
  */
 final class NamespaceController implements Controller {
-    private static final WriteOptions OPTIONS = WriteOptions.by("namespace-controller");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("namespace-controller");
 
     @Override
     public void reconcile(Resources resources) {
         for (ObjectNode namespace : resources.list(BuiltInKinds.NAMESPACE, "")) {
             if (KubeObject.isDeleting(namespace)) {
-                empty(resources, namespace);
+                deleteContents(resources, namespace);
             } else if (resources
                     .find(BuiltInKinds.SERVICE_ACCOUNT, KubeObject.name(namespace), "default")
                     .isEmpty()) {
@@ -31,7 +31,7 @@ final class NamespaceController implements Controller {
         }
     }
 
-    private static void empty(Resources resources, ObjectNode namespace) {
+    private static void deleteContents(Resources resources, ObjectNode namespace) {
         String name = KubeObject.name(namespace);
         boolean left = false;
         for (ResourceKind kind :
@@ -39,7 +39,7 @@ final class NamespaceController implements Controller {
             List<ObjectNode> objects = resources.list(kind, name);
             objects.stream()
                     .filter(object -> !KubeObject.isDeleting(object))
-                    .forEach(object -> resources.delete(kind, name, KubeObject.name(object), DeleteOptions.PLAIN));
+                    .forEach(object -> resources.delete(kind, name, KubeObject.name(object), DeleteOptions.DEFAULT));
             left |= !resources.list(kind, name).isEmpty();
         }
         if (!left) {

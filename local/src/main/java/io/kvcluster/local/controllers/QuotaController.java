@@ -10,7 +10,7 @@ import io.kvcluster.kubeapi.resource.WriteOptions;
  * Updates the status of ResourceQuotas. The status is informational: the API server recounts objects on every create.
  */
 final class QuotaController implements Controller {
-    private static final WriteOptions OPTIONS = WriteOptions.by("kube-controller-manager");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("kube-controller-manager");
 
     @Override
     public void reconcile(Resources resources) {

@@ -18,7 +18,7 @@ import java.util.Optional;
  * node affinity.
  */
 final class Scheduler implements Controller {
-    private static final WriteOptions OPTIONS = WriteOptions.by("scheduler");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("scheduler");
 
     private final EventRecorder events;
     private final Clock clock;
@@ -43,9 +43,10 @@ final class Scheduler implements Controller {
         Optional<ObjectNode> best = nodes.stream()
                 .filter(node -> !Json.at(node, "spec", "unschedulable").asBoolean(false))
                 .filter(node -> fits(pod, node))
-                .min(Comparator.comparing((ObjectNode node) -> load(node, pods)).thenComparing(KubeObject::name));
+                .min(Comparator.comparing((ObjectNode node) -> podCount(node, pods))
+                        .thenComparing(KubeObject::name));
         if (best.isEmpty()) {
-            refuse(resources, pod, nodes.size());
+            markUnschedulable(resources, pod, nodes.size());
             return;
         }
         String node = KubeObject.name(best.get());
@@ -56,14 +57,14 @@ final class Scheduler implements Controller {
                 "",
                 OPTIONS,
                 object -> Json.child(object, "spec").put("nodeName", node));
-        condition(resources, pod, "True", "", "");
+        setScheduledCondition(resources, pod, "True", "", "");
         events.normal(
                 pod,
                 "Scheduled",
                 "Successfully assigned " + KubeObject.namespace(pod) + "/" + KubeObject.name(pod) + " to " + node);
     }
 
-    private static long load(ObjectNode node, List<ObjectNode> pods) {
+    private static long podCount(ObjectNode node, List<ObjectNode> pods) {
         return pods.stream()
                 .filter(pod -> Json.text(pod, "spec", "nodeName").equals(KubeObject.name(node)))
                 .count();
@@ -92,17 +93,18 @@ final class Scheduler implements Controller {
         return false;
     }
 
-    private void refuse(Resources resources, ObjectNode pod, int nodes) {
+    private void markUnschedulable(Resources resources, ObjectNode pod, int nodes) {
         if (KubeObject.condition(pod, "PodScheduled").equals("False")) {
             return;
         }
         String message =
                 "0/" + nodes + " nodes are available: " + nodes + " node(s) didn't match Pod's node affinity/selector.";
-        condition(resources, pod, "False", "Unschedulable", message);
+        setScheduledCondition(resources, pod, "False", "Unschedulable", message);
         events.warning(pod, "FailedScheduling", message);
     }
 
-    private void condition(Resources resources, ObjectNode pod, String status, String reason, String message) {
+    private void setScheduledCondition(
+            Resources resources, ObjectNode pod, String status, String reason, String message) {
         String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
         resources.edit(BuiltInKinds.POD, KubeObject.namespace(pod), KubeObject.name(pod), "status", OPTIONS, object -> {
             var conditions = Json.childArray(Json.child(object, "status"), "conditions");

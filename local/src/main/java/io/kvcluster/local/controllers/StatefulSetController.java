@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * with an outdated template are replaced only under RollingUpdate.
  */
 final class StatefulSetController implements Controller {
-    private static final WriteOptions OPTIONS = WriteOptions.by("kube-controller-manager");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("kube-controller-manager");
     private static final String REVISION = "controller-revision-hash";
 
     private final EventRecorder events;
@@ -55,7 +55,7 @@ final class StatefulSetController implements Controller {
                 ? stepInOrder(resources, set, pods, replicas, revision)
                 : stepInParallel(resources, set, pods, replicas, revision);
         if (!changed && Json.text(set, "spec", "updateStrategy", "type").equals("RollingUpdate")) {
-            roll(resources, set, pods, revision);
+            rollingUpdate(resources, set, pods, revision);
         }
         writeStatus(resources, set, pods(resources, set), revision);
     }
@@ -71,7 +71,7 @@ final class StatefulSetController implements Controller {
                         KubeObject.name(pod),
                         "",
                         OPTIONS,
-                        object -> KubeObject.own(object, BuiltInKinds.STATEFUL_SET, set));
+                        object -> KubeObject.setOwner(object, BuiltInKinds.STATEFUL_SET, set));
             }
         }
     }
@@ -105,7 +105,7 @@ final class StatefulSetController implements Controller {
             Resources resources, ObjectNode set, Map<Integer, ObjectNode> pods, int replicas, String revision) {
         boolean changed = false;
         for (int ordinal = 0; ordinal < replicas; ordinal++) {
-            changed |= ensure(resources, set, pods.get(ordinal), ordinal, revision);
+            changed |= ensurePod(resources, set, pods.get(ordinal), ordinal, revision);
         }
         for (Map.Entry<Integer, ObjectNode> pod : pods.entrySet()) {
             if (pod.getKey() >= replicas && !KubeObject.isDeleting(pod.getValue())) {
@@ -120,7 +120,7 @@ final class StatefulSetController implements Controller {
             Resources resources, ObjectNode set, Map<Integer, ObjectNode> pods, int replicas, String revision) {
         for (int ordinal = 0; ordinal < replicas; ordinal++) {
             ObjectNode pod = pods.get(ordinal);
-            if (ensure(resources, set, pod, ordinal, revision)) {
+            if (ensurePod(resources, set, pod, ordinal, revision)) {
                 return true;
             }
             if (pod == null || !isReady(pod)) {
@@ -143,13 +143,13 @@ final class StatefulSetController implements Controller {
      * Creates the pod if it is missing, or deletes it if it has terminated. Returns true if it did either, or if
      * creation is in back-off.
      */
-    private boolean ensure(
+    private boolean ensurePod(
             Resources resources, ObjectNode set, @Nullable ObjectNode pod, int ordinal, String revision) {
         if (pod == null) {
-            if (isClaimGoing(resources, set, ordinal)) {
+            if (isPvcTerminating(resources, set, ordinal)) {
                 return false;
             }
-            if (backOff.isPaused(set, podName(set, ordinal))) {
+            if (backOff.isBackingOff(set, podName(set, ordinal))) {
                 return true;
             }
             create(resources, set, ordinal, revision);
@@ -164,11 +164,11 @@ final class StatefulSetController implements Controller {
     }
 
     /** As in Kubernetes, a pod is not created while its PVC is terminating, so that the pod gets a new PVC. */
-    private static boolean isClaimGoing(Resources resources, ObjectNode set, int ordinal) {
+    private static boolean isPvcTerminating(Resources resources, ObjectNode set, int ordinal) {
         String pod = podName(set, ordinal);
         for (JsonNode template : Json.at(set, "spec", "volumeClaimTemplates")) {
             if (resources
-                    .find(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, KubeObject.namespace(set), claimName(template, pod))
+                    .find(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, KubeObject.namespace(set), pvcName(template, pod))
                     .filter(KubeObject::isDeleting)
                     .isPresent()) {
                 return true;
@@ -181,7 +181,7 @@ final class StatefulSetController implements Controller {
         return KubeObject.name(set) + "-" + ordinal;
     }
 
-    private static String claimName(JsonNode template, String pod) {
+    private static String pvcName(JsonNode template, String pod) {
         return KubeObject.name(template) + "-" + pod;
     }
 
@@ -190,18 +190,18 @@ final class StatefulSetController implements Controller {
         String event = "create Pod " + name + " in StatefulSet " + KubeObject.name(set);
         try {
             resources.create(
-                    BuiltInKinds.POD, KubeObject.namespace(set), pod(resources, set, ordinal, revision), OPTIONS);
+                    BuiltInKinds.POD, KubeObject.namespace(set), buildPod(resources, set, ordinal, revision), OPTIONS);
             events.normal(set, "SuccessfulCreate", event + " successful");
         } catch (ApiError e) {
             if (!e.reason().equals("AlreadyExists")) {
-                backOff.refused(set, name);
+                backOff.recordFailure(set, name);
                 events.warning(set, "FailedCreate", event + " failed error: " + e.getMessage());
             }
         }
     }
 
     /** Builds the pod object and creates its missing PVCs. */
-    private ObjectNode pod(Resources resources, ObjectNode set, int ordinal, String revision) {
+    private ObjectNode buildPod(Resources resources, ObjectNode set, int ordinal, String revision) {
         String name = podName(set, ordinal);
         ObjectNode pod = Json.object();
         pod.setAll((ObjectNode) Json.at(set, "spec", "template").deepCopy());
@@ -211,18 +211,18 @@ final class StatefulSetController implements Controller {
                 .put("statefulset.kubernetes.io/pod-name", name)
                 .put("apps.kubernetes.io/pod-index", String.valueOf(ordinal))
                 .put(REVISION, revision);
-        KubeObject.own(pod, BuiltInKinds.STATEFUL_SET, set);
+        KubeObject.setOwner(pod, BuiltInKinds.STATEFUL_SET, set);
         ObjectNode spec = Json.child(pod, "spec");
         spec.put("hostname", name).put("subdomain", Json.text(set, "spec", "serviceName"));
         for (JsonNode template : Json.at(set, "spec", "volumeClaimTemplates")) {
-            claim(resources, set, template, name, spec);
+            ensurePvc(resources, set, template, name, spec);
         }
         return pod;
     }
 
-    private void claim(Resources resources, ObjectNode set, JsonNode template, String pod, ObjectNode podSpec) {
+    private void ensurePvc(Resources resources, ObjectNode set, JsonNode template, String pod, ObjectNode podSpec) {
         String volume = KubeObject.name(template);
-        String name = claimName(template, pod);
+        String name = pvcName(template, pod);
         if (resources
                 .find(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, KubeObject.namespace(set), name)
                 .isEmpty()) {
@@ -234,7 +234,7 @@ final class StatefulSetController implements Controller {
             Json.at(set, "spec", "selector", "matchLabels")
                     .properties()
                     .forEach(label -> Json.child(metadata, "labels").set(label.getKey(), label.getValue()));
-            createClaim(resources, set, claim, pod);
+            createPvc(resources, set, claim, pod);
         }
         ArrayNode volumes = Json.childArray(podSpec, "volumes");
         for (int i = volumes.size() - 1; i >= 0; i--) {
@@ -248,7 +248,7 @@ final class StatefulSetController implements Controller {
                 .put("claimName", name);
     }
 
-    private void createClaim(Resources resources, ObjectNode set, ObjectNode claim, String pod) {
+    private void createPvc(Resources resources, ObjectNode set, ObjectNode claim, String pod) {
         try {
             resources.create(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, KubeObject.namespace(set), claim, OPTIONS);
         } catch (ApiError e) {
@@ -257,7 +257,7 @@ final class StatefulSetController implements Controller {
                     "FailedCreate",
                     "create Claim " + KubeObject.name(claim) + " for Pod " + pod + " in StatefulSet "
                             + KubeObject.name(set) + " failed error: " + e.getMessage());
-            throw ApiError.refused("failed to create PVC " + KubeObject.name(claim) + ": " + e.getMessage());
+            throw ApiError.forbiddenRequest("failed to create PVC " + KubeObject.name(claim) + ": " + e.getMessage());
         }
     }
 
@@ -266,7 +266,7 @@ final class StatefulSetController implements Controller {
                 BuiltInKinds.POD,
                 KubeObject.namespace(pod),
                 KubeObject.name(pod),
-                DeleteOptions.only(KubeObject.uid(pod)));
+                DeleteOptions.ifUid(KubeObject.uid(pod)));
         events.normal(
                 set,
                 "SuccessfulDelete",
@@ -274,19 +274,19 @@ final class StatefulSetController implements Controller {
     }
 
     /** If all pods are ready, deletes the outdated pod with the highest ordinal. */
-    private void roll(Resources resources, ObjectNode set, Map<Integer, ObjectNode> pods, String revision) {
+    private void rollingUpdate(Resources resources, ObjectNode set, Map<Integer, ObjectNode> pods, String revision) {
         int partition = Json.at(set, "spec", "updateStrategy", "rollingUpdate", "partition")
                 .asInt(0);
         if (!pods.values().stream().allMatch(StatefulSetController::isReady)) {
             return;
         }
         pods.entrySet().stream()
-                .filter(pod -> pod.getKey() >= partition && !isOf(pod.getValue(), revision))
+                .filter(pod -> pod.getKey() >= partition && !hasRevision(pod.getValue(), revision))
                 .max(Map.Entry.comparingByKey())
                 .ifPresent(pod -> delete(resources, set, pod.getValue()));
     }
 
-    private static boolean isOf(JsonNode pod, String revision) {
+    private static boolean hasRevision(JsonNode pod, String revision) {
         return Json.text(pod, "metadata", "labels", REVISION).equals(revision);
     }
 
@@ -298,7 +298,8 @@ final class StatefulSetController implements Controller {
             Resources resources, ObjectNode set, Map<Integer, ObjectNode> pods, String revision) {
         long ready =
                 pods.values().stream().filter(StatefulSetController::isReady).count();
-        long updated = pods.values().stream().filter(pod -> isOf(pod, revision)).count();
+        long updated =
+                pods.values().stream().filter(pod -> hasRevision(pod, revision)).count();
         ObjectNode status = Json.object();
         status.set("observedGeneration", Json.at(set, "metadata", "generation"));
         status.put("replicas", pods.size());
@@ -309,8 +310,9 @@ final class StatefulSetController implements Controller {
         String current = Json.text(set, "status", "currentRevision");
         boolean done = updated == pods.size();
         String currentRevision = done || current.isEmpty() ? revision : current;
-        long currentPods =
-                pods.values().stream().filter(p -> isOf(p, currentRevision)).count();
+        long currentPods = pods.values().stream()
+                .filter(p -> hasRevision(p, currentRevision))
+                .count();
         if (currentPods > 0) {
             status.put("currentReplicas", currentPods);
         }

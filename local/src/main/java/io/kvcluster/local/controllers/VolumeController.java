@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  */
 final class VolumeController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeController.class);
-    private static final String IN_USE = "kubernetes.io/pvc-protection";
+    private static final String PVC_PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
     private static final String DEFAULT_CLASS = "local";
-    private static final WriteOptions OPTIONS = WriteOptions.by("volume-controller");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("volume-controller");
 
     private final Path folder;
 
@@ -41,7 +41,7 @@ final class VolumeController implements Controller {
             } else if (!Json.text(claim, "status", "phase").equals("Bound")) {
                 bind(resources, claim);
             } else {
-                grow(resources, claim);
+                expand(resources, claim);
             }
         }
         for (ObjectNode volume : resources.list(BuiltInKinds.PERSISTENT_VOLUME, "")) {
@@ -63,7 +63,7 @@ final class VolumeController implements Controller {
         }
         edit(resources, claim, "", object -> {
             Json.child(object, "spec").put("volumeName", volumeName).put("storageClassName", storageClass(claim));
-            Json.childArray(Json.metadata(object), "finalizers").add(IN_USE);
+            Json.childArray(Json.metadata(object), "finalizers").add(PVC_PROTECTION_FINALIZER);
         });
         edit(resources, claim, "status", object -> {
             ObjectNode status = Json.child(object, "status");
@@ -99,7 +99,7 @@ final class VolumeController implements Controller {
         return Json.text(claim, "spec", "resources", "requests", "storage");
     }
 
-    private static void grow(Resources resources, ObjectNode claim) {
+    private static void expand(Resources resources, ObjectNode claim) {
         if (!size(claim).equals(Json.text(claim, "status", "capacity", "storage"))) {
             String size = size(claim);
             resources.edit(
@@ -121,12 +121,13 @@ final class VolumeController implements Controller {
     private static void release(Resources resources, ObjectNode claim) {
         boolean used = resources.list(BuiltInKinds.POD, KubeObject.namespace(claim)).stream()
                 .anyMatch(pod -> uses(pod, KubeObject.name(claim)));
-        if (!used && KubeObject.hasFinalizer(claim, IN_USE)) {
+        if (!used && KubeObject.hasFinalizer(claim, PVC_PROTECTION_FINALIZER)) {
             edit(
                     resources,
                     claim,
                     "",
-                    object -> KubeObject.removeText(Json.at(object, "metadata", "finalizers"), IN_USE));
+                    object -> KubeObject.removeString(
+                            Json.at(object, "metadata", "finalizers"), PVC_PROTECTION_FINALIZER));
         }
     }
 
@@ -162,7 +163,7 @@ final class VolumeController implements Controller {
                     BuiltInKinds.PERSISTENT_VOLUME,
                     "",
                     KubeObject.name(volume),
-                    DeleteOptions.only(KubeObject.uid(volume)));
+                    DeleteOptions.ifUid(KubeObject.uid(volume)));
         }
     }
 

@@ -12,7 +12,7 @@ final class VolumeLocations {
     private VolumeLocations() {}
 
     /** Points every volume to its directory in {@code folder}. Must run before the controllers and the kubelet read the volumes. */
-    static void correct(Resources resources, Path folder) {
+    static void relocate(Resources resources, Path folder) {
         for (ObjectNode volume : resources.list(BuiltInKinds.PERSISTENT_VOLUME, "")) {
             String stored = Json.text(volume, "spec", "hostPath", "path");
             String name = stored.substring(stored.lastIndexOf('/') + 1);
@@ -24,7 +24,7 @@ final class VolumeLocations {
                         "",
                         KubeObject.name(volume),
                         "",
-                        WriteOptions.by("volume-controller"),
+                        WriteOptions.forManager("volume-controller"),
                         object -> Json.child(Json.child(object, "spec"), "hostPath")
                                 .put("path", actual));
             }

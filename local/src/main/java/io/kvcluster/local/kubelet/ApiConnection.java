@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class ApiConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ApiConnection.class);
     private static final int UNAVAILABLE = 503;
-    private static final WriteOptions OPTIONS = WriteOptions.by("kubelet");
+    private static final WriteOptions OPTIONS = WriteOptions.forManager("kubelet");
 
     /** @param watch delivers every change since the connection was opened */
     record Server(Resources resources, EventRecorder events, Watch watch) {}
@@ -53,15 +53,15 @@ final class ApiConnection {
             any = true;
         }
         if (connected.watch().ended()) {
-            watchAgain(connected);
+            restartWatch(connected);
             return true;
         }
         return any;
     }
 
-    private void watchAgain(Server connected) {
+    private void restartWatch(Server connected) {
         try {
-            Watch watch = connected.resources().watchEverything();
+            Watch watch = connected.resources().watchAll();
             server = new Server(connected.resources(), connected.events(), watch);
         } catch (ApiError e) {
             LOG.info("the API server is unavailable: {}", e.getMessage());
@@ -81,7 +81,7 @@ final class ApiConnection {
     /** Writes the pod's status if it has changed. */
     void writeStatus(PodWorker worker, Instant now) {
         Server connected = server;
-        if (connected == null || worker.isGone()) {
+        if (connected == null || worker.isRemoved()) {
             return;
         }
         ObjectNode status = Json.normalised(PodStatus.of(worker, now));
@@ -112,7 +112,7 @@ final class ApiConnection {
      *
      * @return false if the call must be retried
      */
-    boolean confirmEnd(PodWorker worker) {
+    boolean completeDeletion(PodWorker worker) {
         Server connected = server;
         if (connected == null) {
             return false;
@@ -121,7 +121,7 @@ final class ApiConnection {
             PodKey key = worker.key();
             connected
                     .resources()
-                    .delete(BuiltInKinds.POD, key.namespace(), key.name(), DeleteOptions.confirmed(worker.uid()));
+                    .delete(BuiltInKinds.POD, key.namespace(), key.name(), DeleteOptions.immediate(worker.uid()));
         } catch (ApiError e) {
             LOG.debug("failed to complete the deletion of pod {}: {}", worker.key(), e.getMessage());
             return e.code() != UNAVAILABLE;

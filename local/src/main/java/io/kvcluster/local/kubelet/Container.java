@@ -10,23 +10,23 @@ import org.jspecify.annotations.Nullable;
  * Confined to the kubelet thread.
  */
 final class Container {
-    static final Duration LONGEST_BACK_OFF = Duration.ofSeconds(5);
-    private static final Duration FIRST_BACK_OFF = Duration.ofMillis(300);
+    static final Duration MAX_BACK_OFF = Duration.ofSeconds(5);
+    private static final Duration INITIAL_BACK_OFF = Duration.ofMillis(300);
     /** A process that ran longer than this restarts without back-off. */
-    private static final Duration STABLE = Duration.ofSeconds(30);
+    private static final Duration BACK_OFF_RESET_AFTER = Duration.ofSeconds(30);
 
     /** A running process and its start time. */
     record Running(Process process, Instant startedAt) {}
 
     /** Exit code, start time and finish time of a terminated process. */
-    record Ended(int exitCode, Instant startedAt, Instant finishedAt) {
+    record Terminated(int exitCode, Instant startedAt, Instant finishedAt) {
         String reason() {
             return exitCode == 0 ? "Completed" : "Error";
         }
     }
 
     private @Nullable Running running;
-    private @Nullable Ended last;
+    private @Nullable Terminated lastTermination;
     private String waitingReason = "ContainerCreating";
     private String waitingMessage = "";
     private Instant notBefore = Instant.MIN;
@@ -41,36 +41,36 @@ final class Container {
         return Optional.ofNullable(running);
     }
 
-    Optional<Ended> last() {
-        return Optional.ofNullable(last);
+    Optional<Terminated> lastTermination() {
+        return Optional.ofNullable(lastTermination);
     }
 
     boolean mayStart(Instant now) {
         return running == null && !now.isBefore(notBefore);
     }
 
-    void started(Process process, Instant now) {
-        if (last != null) {
+    void markStarted(Process process, Instant now) {
+        if (lastTermination != null) {
             restarts++;
         }
         running = new Running(process, now);
     }
 
     /** Records why the container cannot start and when to retry. */
-    void waits(String reason, String message, Instant until) {
+    void markWaiting(String reason, String message, Instant until) {
         waitingReason = reason;
         waitingMessage = message;
         notBefore = until;
     }
 
-    void ended(Running was, Instant now) {
-        int code = was.process().exitValue();
-        last = new Ended(code, was.startedAt(), now);
+    void markTerminated(Running exited, Instant now) {
+        int code = exited.process().exitValue();
+        lastTermination = new Terminated(code, exited.startedAt(), now);
         running = null;
-        boolean stable = Duration.between(was.startedAt(), now).compareTo(STABLE) > 0;
-        Duration doubled = backOff.isZero() ? FIRST_BACK_OFF : backOff.multipliedBy(2);
-        backOff = stable ? Duration.ZERO : doubled.compareTo(LONGEST_BACK_OFF) > 0 ? LONGEST_BACK_OFF : doubled;
-        waits(
+        boolean stable = Duration.between(exited.startedAt(), now).compareTo(BACK_OFF_RESET_AFTER) > 0;
+        Duration doubled = backOff.isZero() ? INITIAL_BACK_OFF : backOff.multipliedBy(2);
+        backOff = stable ? Duration.ZERO : doubled.compareTo(MAX_BACK_OFF) > 0 ? MAX_BACK_OFF : doubled;
+        markWaiting(
                 "CrashLoopBackOff",
                 "back-off " + backOff.toMillis() + " ms restarting failed container",
                 now.plus(backOff));

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * injection is enabled.
  */
 public final class FaultFiles {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final long LOOK_AGAIN_MILLIS = 10;
+    private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(30);
+    private static final long POLL_INTERVAL_MILLIS = 10;
 
     private final @Nullable Path folder;
 
@@ -28,8 +28,8 @@ public final class FaultFiles {
     }
 
     /** Deletes the fault files of earlier runs, so that all pods start without faults. */
-    static FaultFiles in(Path folder, boolean experiments) throws IOException {
-        if (!experiments) {
+    static FaultFiles create(Path folder, boolean enabled) throws IOException {
+        if (!enabled) {
             return new FaultFiles(null);
         }
         Files.createDirectories(folder);
@@ -41,7 +41,7 @@ public final class FaultFiles {
         return new FaultFiles(folder);
     }
 
-    Optional<Path> of(PodKey pod) {
+    Optional<Path> pathFor(PodKey pod) {
         return Optional.ofNullable(folder).map(in -> in.resolve(pod.namespace() + "_" + pod.name()));
     }
 
@@ -51,7 +51,7 @@ public final class FaultFiles {
      * @throws IllegalStateException if fault injection is disabled or the process does not confirm in time
      */
     public void inject(RunningPod pod, Map<String, String> faults) {
-        Path file = of(new PodKey(pod.namespace(), pod.name()))
+        Path file = pathFor(new PodKey(pod.namespace(), pod.name()))
                 .orElseThrow(() -> new IllegalStateException("fault injection is not enabled for this local cluster"));
         String text = new TreeMap<>(faults)
                 .entrySet().stream()
@@ -68,13 +68,13 @@ public final class FaultFiles {
     }
 
     private static void awaitApplied(RunningPod pod, Path applied, String text) throws IOException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + APPLY_TIMEOUT.toNanos();
         while (!Files.exists(applied) || !Files.readString(applied).equals(text)) {
             if (System.nanoTime() > end || !pod.process().isAlive()) {
                 throw new IllegalStateException("pod " + pod.name() + " did not apply the injected faults: " + text);
             }
             try {
-                Thread.sleep(LOOK_AGAIN_MILLIS);
+                Thread.sleep(POLL_INTERVAL_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException(

@@ -23,7 +23,7 @@ public record ImageCommand(
     }
 
     /** Returns a copy with an additional JVM flag. */
-    public ImageCommand with(String javaFlag) {
+    public ImageCommand withJavaFlag(String javaFlag) {
         return new ImageCommand(
                 image,
                 Stream.concat(javaFlags.stream(), Stream.of(javaFlag)).toList(),
@@ -32,7 +32,7 @@ public record ImageCommand(
                 environment);
     }
 
-    boolean provides(String wanted) {
+    boolean matches(String wanted) {
         return wanted.startsWith(image);
     }
 }

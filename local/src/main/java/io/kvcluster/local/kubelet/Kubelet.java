@@ -45,12 +45,12 @@ public final class Kubelet implements AutoCloseable {
     private final ObjectCache objects = new ObjectCache();
     private final ApiConnection api = new ApiConnection();
     private final WorkerContext context;
-    private final Set<PodKey> switchedOff = ConcurrentHashMap.newKeySet();
+    private final Set<PodKey> poweredOff = ConcurrentHashMap.newKeySet();
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final Map<PodKey, PodWorker> workers = new LinkedHashMap<>();
     private final Thread thread;
-    private final Thread lastResort = new Thread(this::endWithTheJvm, "kubelet-last-resort");
-    private volatile List<RunningPod> published = List.of();
+    private final Thread shutdownHook = new Thread(this::onJvmShutdown, "kubelet-last-resort");
+    private volatile List<RunningPod> runningPods = List.of();
     private volatile boolean stopping;
 
     private Kubelet(KubeletConfig config) throws IOException {
@@ -58,7 +58,7 @@ public final class Kubelet implements AutoCloseable {
         this.clock = config.clock();
         this.processes = new ProcessTable(config.folder().resolve("processes"));
         this.logs = new LogFiles(config.folder().resolve("logs"), clock);
-        this.faults = FaultFiles.in(config.folder().resolve("faults"), config.experiments());
+        this.faults = FaultFiles.create(config.folder().resolve("faults"), config.faultInjection());
         this.context = new WorkerContext(
                 new Launcher(config.java(), config.images(), faults),
                 prober,
@@ -72,7 +72,7 @@ public final class Kubelet implements AutoCloseable {
             LOG.warn("killed {} processes left by an earlier run", stale);
         }
         this.loopback = LoopbackNetwork.open(config.folder().resolve("network.json"), config.random());
-        Runtime.getRuntime().addShutdownHook(lastResort);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         this.thread = Thread.ofPlatform().name("kubelet").start(this::loop);
     }
 
@@ -89,7 +89,7 @@ public final class Kubelet implements AutoCloseable {
     /** Starts syncing pods from this API server. */
     public void connect(Resources resources) {
         EventRecorder events = new EventRecorder(resources, clock, "kubelet");
-        Watch watch = resources.watchEverything();
+        Watch watch = resources.watchAll();
         tasks.add(() -> {
             api.open(new ApiConnection.Server(resources, events, watch));
             sync(resources);
@@ -103,7 +103,7 @@ public final class Kubelet implements AutoCloseable {
 
     /** Returns the pods that have a running process. */
     public List<RunningPod> pods() {
-        return published;
+        return runningPods;
     }
 
     public PodLogs podLogs() {
@@ -124,15 +124,15 @@ public final class Kubelet implements AutoCloseable {
         Signals.resume(pod.process());
     }
 
-    /** Simulates a power failure: kills the pod's process and prevents restarts until {@link #switchOn}. */
-    public void switchOff(RunningPod pod) {
-        switchedOff.add(new PodKey(pod.namespace(), pod.name()));
+    /** Simulates a power failure: kills the pod's process and prevents restarts until {@link #powerOn}. */
+    public void powerOff(RunningPod pod) {
+        poweredOff.add(new PodKey(pod.namespace(), pod.name()));
         pod.process().toHandle().destroyForcibly();
     }
 
     /** Ends a simulated power failure, so that the pod can restart. */
-    public void switchOn(String namespace, String name) {
-        switchedOff.remove(new PodKey(namespace, name));
+    public void powerOn(String namespace, String name) {
+        poweredOff.remove(new PodKey(namespace, name));
     }
 
     private void loop() {
@@ -172,12 +172,12 @@ public final class Kubelet implements AutoCloseable {
             for (ObjectNode pod : resources.list(BuiltInKinds.POD, "")) {
                 if (!Json.text(pod, "spec", "nodeName").isEmpty()) {
                     present.add(PodKey.of(pod));
-                    take(pod);
+                    syncPod(pod);
                 }
             }
             workers.values().stream()
                     .filter(worker -> !present.contains(worker.key()))
-                    .forEach(PodWorker::vanish);
+                    .forEach(PodWorker::markRemoved);
             if (objects.takeChanged()) {
                 refreshVolumes();
             }
@@ -186,7 +186,7 @@ public final class Kubelet implements AutoCloseable {
         }
     }
 
-    private void take(ObjectNode pod) {
+    private void syncPod(ObjectNode pod) {
         PodKey key = PodKey.of(pod);
         PodWorker worker = workers.get(key);
         String phase = Json.text(pod, "status", "phase");
@@ -208,7 +208,7 @@ public final class Kubelet implements AutoCloseable {
         } else if (worker.uid().equals(Json.text(pod, "metadata", "uid"))) {
             worker.observe(pod);
         } else {
-            worker.vanish(); // A new pod with the same name waits until the old pod's process has exited.
+            worker.markRemoved(); // A new pod with the same name waits until the old pod's process has exited.
         }
     }
 
@@ -225,9 +225,9 @@ public final class Kubelet implements AutoCloseable {
     private void step(Instant now) {
         List<RunningPod> running = new ArrayList<>();
         for (PodWorker worker : List.copyOf(workers.values())) {
-            worker.step(now, !switchedOff.contains(worker.key()));
+            worker.step(now, !poweredOff.contains(worker.key()));
             api.writeStatus(worker, now);
-            if (worker.isOver()) {
+            if (worker.isFinished()) {
                 finish(worker);
             }
             worker.container()
@@ -240,16 +240,16 @@ public final class Kubelet implements AutoCloseable {
                             worker.pod(),
                             is.process())));
         }
-        published = List.copyOf(running);
+        runningPods = List.copyOf(running);
     }
 
     /** Completes the deletion of a terminated pod and removes its worker. */
     private void finish(PodWorker worker) {
         boolean deleted = worker.pod().path("metadata").has("deletionTimestamp");
-        if (deleted && !worker.isGone() && !api.confirmEnd(worker)) {
+        if (deleted && !worker.isRemoved() && !api.completeDeletion(worker)) {
             return;
         }
-        if (deleted || worker.isGone()) {
+        if (deleted || worker.isRemoved()) {
             workers.remove(worker.key());
             try {
                 worker.removeVolumes();
@@ -264,26 +264,26 @@ public final class Kubelet implements AutoCloseable {
         api.close();
         Instant now = clock.instant();
         workers.values().forEach(worker -> worker.shutDown(now, config.shutdownGrace()));
-        boolean left = true;
-        while (left) {
+        boolean anyRunning = true;
+        while (anyRunning) {
             Instant moment = clock.instant();
-            left = false;
+            anyRunning = false;
             for (PodWorker worker : workers.values()) {
                 if (worker.container().running().isPresent()) {
                     worker.step(moment, true);
-                    left = true;
+                    anyRunning = true;
                 }
             }
             Thread.sleep(TICK);
         }
-        published = List.of();
+        runningPods = List.of();
     }
 
     /**
      * Shutdown hook for a kubelet that was not closed. Gives pods their grace period, then kills them so that none
      * outlives the JVM.
      */
-    private void endWithTheJvm() {
+    private void onJvmShutdown() {
         stopping = true;
         try {
             thread.join(config.shutdownGrace().plusSeconds(5));
@@ -294,7 +294,7 @@ public final class Kubelet implements AutoCloseable {
     }
 
     private void killAll() {
-        published.forEach(pod -> pod.process().toHandle().destroyForcibly());
+        runningPods.forEach(pod -> pod.process().toHandle().destroyForcibly());
     }
 
     /** Stops all pods with SIGTERM, then with SIGKILL after the grace period. */
@@ -309,7 +309,7 @@ public final class Kubelet implements AutoCloseable {
         prober.close();
         loopback.close();
         try {
-            Runtime.getRuntime().removeShutdownHook(lastResort);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
             LOG.debug("kubelet closed during JVM shutdown");
         }

@@ -13,14 +13,14 @@ import java.util.random.RandomGenerator;
  * @param java the {@code java} executable that runs pods
  * @param images the Java program for each container image; the first match is used
  * @param shutdownGrace time that processes have to exit when the kubelet is closed
- * @param experiments gives each process a fault file, whose path is in {@code KV_EXPERIMENT_FILE}
+ * @param faultInjection gives each process a fault file, whose path is in {@code KV_EXPERIMENT_FILE}
  */
 public record KubeletConfig(
         Path folder,
         Path java,
         List<ImageCommand> images,
         Duration shutdownGrace,
-        boolean experiments,
+        boolean faultInjection,
         Clock clock,
         RandomGenerator random) {
     public KubeletConfig {

@@ -21,10 +21,11 @@ final class Launcher {
     private static final long METASPACE_MIB = 128;
     private static final long CODE_MIB = 96;
     private static final int DIRECT_ARENAS = 2;
-    private static final List<String> INHERITED = List.of("PATH", "HOME", "LANG", "LC_ALL", "TZ", "JAVA_HOME", "USER");
+    private static final List<String> INHERITED_VARIABLES =
+            List.of("PATH", "HOME", "LANG", "LC_ALL", "TZ", "JAVA_HOME", "USER");
 
     /** Variable with additional JVM flags, as in the image's entry point. */
-    private static final String MORE_FLAGS = "JAVA_OPTS";
+    private static final String JAVA_OPTS_VARIABLE = "JAVA_OPTS";
 
     private final Path java;
     private final List<ImageCommand> images;
@@ -54,7 +55,7 @@ final class Launcher {
         command.add(java.toString());
         command.addAll(memoryFlags(Json.text(container, "resources", "limits", "memory")));
         command.addAll(image.javaFlags());
-        command.addAll(Stream.of(given.getOrDefault(MORE_FLAGS, "").split("\\s+"))
+        command.addAll(Stream.of(given.getOrDefault(JAVA_OPTS_VARIABLE, "").split("\\s+"))
                 .filter(flag -> !flag.isEmpty())
                 .toList());
         command.addAll(List.of("-cp", image.classPath(), image.mainClass()));
@@ -63,18 +64,18 @@ final class Launcher {
                 .forEach(arg -> command.add(Volumes.rewrite(ContainerEnvironment.expand(arg.asText(), given), mounts)));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         Map<String, String> environment = builder.environment();
-        environment.keySet().retainAll(INHERITED);
+        environment.keySet().retainAll(INHERITED_VARIABLES);
         image.environment().forEach((name, value) -> environment.put(name, Volumes.rewrite(value, mounts)));
         given.forEach((name, value) -> environment.put(name, Volumes.rewrite(value, mounts)));
         environment.put("HOSTNAME", Json.text(pod, "metadata", "name"));
         environment.put("KV_BIND_ADDRESS", podIp);
-        faults.of(PodKey.of(pod)).ifPresent(file -> environment.put("KV_EXPERIMENT_FILE", file.toString()));
+        faults.pathFor(PodKey.of(pod)).ifPresent(file -> environment.put("KV_EXPERIMENT_FILE", file.toString()));
         return builder;
     }
 
     private ImageCommand image(String name) throws ContainerStartException {
         for (ImageCommand image : images) {
-            if (image.provides(name)) {
+            if (image.matches(name)) {
                 return image;
             }
         }

@@ -43,7 +43,7 @@ final class LogFiles implements PodLogs {
     }
 
     /** Starts capturing the output of a new process. The current log becomes the previous log. */
-    void follow(String namespace, String pod, Process process) throws IOException {
+    void capture(String namespace, String pod, Process process) throws IOException {
         Path file = current(namespace, pod, false);
         Files.createDirectories(file.getParent());
         if (Files.exists(file)) {

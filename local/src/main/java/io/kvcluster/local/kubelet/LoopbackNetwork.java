@@ -19,18 +19,18 @@ import java.util.random.RandomGenerator;
  * addresses are never reused. Not thread-safe.
  */
 final class LoopbackNetwork implements AutoCloseable {
-    static final int CLAIM_PORT = 50050;
+    static final int RESERVATION_PORT = 50050;
     private static final int ATTEMPTS = 64;
     private static final int FIRST_HOST = 2;
     private static final int LAST_HOST = 254;
 
     private final Path file;
-    private final ServerSocket claim;
+    private final ServerSocket reservation;
     private final ObjectNode state;
 
-    private LoopbackNetwork(Path file, ServerSocket claim, ObjectNode state) {
+    private LoopbackNetwork(Path file, ServerSocket reservation, ObjectNode state) {
         this.file = file;
-        this.claim = claim;
+        this.reservation = reservation;
         this.state = state;
     }
 
@@ -44,8 +44,9 @@ final class LoopbackNetwork implements AutoCloseable {
             String network = Json.text(state, "network");
             if (!network.isEmpty()) {
                 try {
-                    ServerSocket claim = new ServerSocket(CLAIM_PORT, 1, InetAddress.getByName(network + ".1"));
-                    LoopbackNetwork loopback = new LoopbackNetwork(file, claim, state);
+                    ServerSocket reservation =
+                            new ServerSocket(RESERVATION_PORT, 1, InetAddress.getByName(network + ".1"));
+                    LoopbackNetwork loopback = new LoopbackNetwork(file, reservation, state);
                     loopback.save();
                     return loopback;
                 } catch (java.net.BindException e) {
@@ -94,6 +95,6 @@ final class LoopbackNetwork implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        claim.close();
+        reservation.close();
     }
 }

@@ -16,19 +16,19 @@ import java.util.Optional;
 final class ObjectCache {
     private Map<PodKey, ObjectNode> configMaps = Map.of();
     private Map<PodKey, ObjectNode> secrets = Map.of();
-    private final Map<PodKey, String> claimFolders = new HashMap<>();
+    private final Map<PodKey, String> pvcDirectories = new HashMap<>();
     private boolean changed;
 
     void refresh(Resources resources) {
-        Map<PodKey, ObjectNode> maps = byKey(resources, BuiltInKinds.CONFIG_MAP);
-        Map<PodKey, ObjectNode> hidden = byKey(resources, BuiltInKinds.SECRET);
-        changed |= !maps.equals(configMaps) || !hidden.equals(secrets);
-        configMaps = maps;
-        secrets = hidden;
-        claimFolders.clear();
+        Map<PodKey, ObjectNode> newConfigMaps = byKey(resources, BuiltInKinds.CONFIG_MAP);
+        Map<PodKey, ObjectNode> newSecrets = byKey(resources, BuiltInKinds.SECRET);
+        changed |= !newConfigMaps.equals(configMaps) || !newSecrets.equals(secrets);
+        configMaps = newConfigMaps;
+        secrets = newSecrets;
+        pvcDirectories.clear();
         for (ObjectNode volume : resources.list(BuiltInKinds.PERSISTENT_VOLUME, "")) {
             if (Json.text(volume, "status", "phase").equals("Bound")) {
-                claimFolders.put(
+                pvcDirectories.put(
                         new PodKey(
                                 Json.text(volume, "spec", "claimRef", "namespace"),
                                 Json.text(volume, "spec", "claimRef", "name")),
@@ -59,7 +59,7 @@ final class ObjectCache {
     }
 
     /** Returns the directory of a PVC, or empty if the PVC is not bound. */
-    Optional<String> claimFolder(String namespace, String name) {
-        return Optional.ofNullable(claimFolders.get(new PodKey(namespace, name)));
+    Optional<String> pvcDirectory(String namespace, String name) {
+        return Optional.ofNullable(pvcDirectories.get(new PodKey(namespace, name)));
     }
 }

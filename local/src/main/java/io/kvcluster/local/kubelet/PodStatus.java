@@ -36,10 +36,11 @@ final class PodStatus {
 
     private static String phase(PodWorker worker) {
         Container container = worker.container();
-        if (worker.isOver() && container.last().isPresent()) {
-            return container.last().get().exitCode() == 0 ? "Succeeded" : "Failed";
+        if (worker.isFinished() && container.lastTermination().isPresent()) {
+            return container.lastTermination().get().exitCode() == 0 ? "Succeeded" : "Failed";
         }
-        boolean everRan = container.running().isPresent() || container.last().isPresent();
+        boolean everRan =
+                container.running().isPresent() || container.lastTermination().isPresent();
         return everRan ? "Running" : "Pending";
     }
 
@@ -70,9 +71,9 @@ final class PodStatus {
                 .put("restartCount", container.restarts());
         ObjectNode state = status.putObject("state");
         ObjectNode lastState = status.putObject("lastState");
-        container.last().ifPresent(ended -> {
-            boolean final_ = worker.isOver() && container.running().isEmpty();
-            ObjectNode into = final_ ? state : lastState;
+        container.lastTermination().ifPresent(ended -> {
+            boolean isFinal = worker.isFinished() && container.running().isEmpty();
+            ObjectNode into = isFinal ? state : lastState;
             into.putObject("terminated")
                     .put("exitCode", ended.exitCode())
                     .put("reason", ended.reason())

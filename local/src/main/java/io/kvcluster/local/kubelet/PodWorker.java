@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * action that is due, without blocking. Confined to the kubelet thread.
  */
 final class PodWorker {
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+    private static final Duration START_RETRY_DELAY = Duration.ofMillis(500);
 
     private final PodKey key;
     private final String address;
@@ -29,12 +29,12 @@ final class PodWorker {
     private @Nullable ProbeState readiness;
     private boolean started;
     private boolean ready;
-    private @Nullable Ending ending;
-    private boolean gone;
-    private boolean over;
+    private @Nullable Termination termination;
+    private boolean removed;
+    private boolean finished;
 
     /** Deadlines for sending SIGTERM and SIGKILL to a terminating process. */
-    private record Ending(Instant terminateAt, Instant killAt, boolean terminated) {}
+    private record Termination(Instant terminateAt, Instant killAt, boolean terminated) {}
 
     PodWorker(ObjectNode pod, String address, WorkerContext context, Path folder) {
         this.key = PodKey.of(pod);
@@ -69,16 +69,16 @@ final class PodWorker {
     }
 
     boolean isReady() {
-        return ready && container.running().isPresent() && ending == null;
+        return ready && container.running().isPresent() && termination == null;
     }
 
     /** Returns whether the pod's process has exited and will not be restarted. */
-    boolean isOver() {
-        return over;
+    boolean isFinished() {
+        return finished;
     }
 
-    boolean isGone() {
-        return gone;
+    boolean isRemoved() {
+        return removed;
     }
 
     String uid() {
@@ -90,8 +90,8 @@ final class PodWorker {
     }
 
     /** Records that the pod object no longer exists. The next step kills the process without a grace period. */
-    void vanish() {
-        gone = true;
+    void markRemoved() {
+        removed = true;
     }
 
     void refreshVolumes() throws IOException {
@@ -106,8 +106,8 @@ final class PodWorker {
         return Json.at(pod, "spec", "containers").path(0);
     }
 
-    private boolean mustEnd() {
-        return gone || pod.path("metadata").has("deletionTimestamp");
+    private boolean shouldTerminate() {
+        return removed || pod.path("metadata").has("deletionTimestamp");
     }
 
     /**
@@ -115,53 +115,53 @@ final class PodWorker {
      *     Terminating
      */
     void step(Instant now, boolean powered) {
-        if (over) {
+        if (finished) {
             return;
         }
         Optional<Container.Running> running = container.running();
         if (running.isPresent() && !running.get().process().isAlive()) {
-            processEnded(running.get(), now);
+            onProcessExit(running.get(), now);
         } else if (running.isPresent()) {
-            watch(running.get(), now);
-        } else if (!powered && !gone) {
-            container.waits("MachineOff", "the pod's machine is powered off", now);
-        } else if (mustEnd()) {
-            over = true;
+            supervise(running.get(), now);
+        } else if (!powered && !removed) {
+            container.markWaiting("MachineOff", "the pod's machine is powered off", now);
+        } else if (shouldTerminate()) {
+            finished = true;
         } else if (container.mayStart(now)) {
             start(now);
         }
     }
 
-    private void processEnded(Container.Running was, Instant now) {
-        context.processes().forget(key.toString());
-        container.ended(was, now);
+    private void onProcessExit(Container.Running exited, Instant now) {
+        context.processes().remove(key.toString());
+        container.markTerminated(exited, now);
         started = false;
         ready = false;
-        ending = null;
-        int code = was.process().exitValue();
+        termination = null;
+        int code = exited.process().exitValue();
         String policy = Json.text(pod, "spec", "restartPolicy");
-        boolean again = policy.equals("Always") || policy.isEmpty() || policy.equals("OnFailure") && code != 0;
-        if (mustEnd() || !again) {
-            over = true;
+        boolean restart = policy.equals("Always") || policy.isEmpty() || policy.equals("OnFailure") && code != 0;
+        if (shouldTerminate() || !restart) {
+            finished = true;
         } else {
             context.events().report(pod, false, "BackOff", "Container exited with code " + code + ", restarting it");
         }
     }
 
-    private void watch(Container.Running running, Instant now) {
-        if (mustEnd() && ending == null) {
-            beginEnd(now, preStop(), grace());
+    private void supervise(Container.Running running, Instant now) {
+        if (shouldTerminate() && termination == null) {
+            beginTermination(now, preStop(), grace());
             context.events().report(pod, true, "Killing", "Stopping container " + Json.text(containerSpec(), "name"));
         }
-        if (ending != null) {
-            carryOutEnd(running, ending, now);
+        if (termination != null) {
+            sendDueSignals(running, termination, now);
             return;
         }
         probe(running, now);
     }
 
     private Duration grace() {
-        if (gone) {
+        if (removed) {
             return Duration.ZERO;
         }
         return Duration.ofSeconds(
@@ -172,34 +172,34 @@ final class PodWorker {
     private Duration preStop() {
         long seconds = Json.at(containerSpec(), "lifecycle", "preStop", "sleep", "seconds")
                 .asLong(0);
-        return gone ? Duration.ZERO : Duration.ofSeconds(seconds);
+        return removed ? Duration.ZERO : Duration.ofSeconds(seconds);
     }
 
-    private void beginEnd(Instant now, Duration preStop, Duration grace) {
+    private void beginTermination(Instant now, Duration preStop, Duration grace) {
         Instant killAt = now.plus(grace);
         Instant terminateAt = now.plus(preStop);
-        ending = new Ending(terminateAt.isAfter(killAt) ? killAt : terminateAt, killAt, false);
+        termination = new Termination(terminateAt.isAfter(killAt) ? killAt : terminateAt, killAt, false);
     }
 
-    private void carryOutEnd(Container.Running running, Ending end, Instant now) {
+    private void sendDueSignals(Container.Running running, Termination end, Instant now) {
         if (!end.terminated() && !now.isBefore(end.terminateAt())) {
             // Avoid Process.destroy, which also closes the streams and would lose the final log lines.
             running.process().toHandle().destroy();
-            ending = new Ending(end.terminateAt(), end.killAt(), true);
+            termination = new Termination(end.terminateAt(), end.killAt(), true);
         }
-        if (gone || !now.isBefore(end.killAt())) {
+        if (removed || !now.isBefore(end.killAt())) {
             running.process().toHandle().destroyForcibly();
         }
     }
 
     /** Starts graceful termination for cluster shutdown, skipping the preStop hook. */
-    void shutDown(Instant now, Duration longest) {
-        gone = false;
+    void shutDown(Instant now, Duration gracePeriod) {
+        removed = false;
         container.running().ifPresent(running -> {
             if (running.process().isAlive()) {
                 resumeFrozen(running.process());
             }
-            beginEnd(now, Duration.ZERO, longest);
+            beginTermination(now, Duration.ZERO, gracePeriod);
         });
     }
 
@@ -215,7 +215,7 @@ final class PodWorker {
     private void start(Instant now) {
         try {
             JsonNode spec = containerSpec();
-            checkShape();
+            requireSingleContainer();
             startup = probeState("startupProbe", now);
             liveness = probeState("livenessProbe", now);
             readiness = probeState("readinessProbe", now);
@@ -223,8 +223,8 @@ final class PodWorker {
             ProcessBuilder builder = context.launcher().prepare(pod, spec, address, mounts, context.objects());
             Process process = Launcher.start(builder);
             context.processes().record(key.toString(), process.toHandle());
-            context.logs().follow(key.namespace(), key.name(), process);
-            container.started(process, now);
+            context.logs().capture(key.namespace(), key.name(), process);
+            container.markStarted(process, now);
             started = startup == null;
             ready = started && readiness == null;
             context.events().report(pod, true, "Started", "Started container " + Json.text(spec, "name"));
@@ -232,14 +232,15 @@ final class PodWorker {
             if (!container.waitingMessage().equals(e.getMessage())) {
                 context.events().report(pod, false, e.reason(), String.valueOf(e.getMessage()));
             }
-            container.waits(e.reason(), String.valueOf(e.getMessage()), now.plus(LOOK_AGAIN));
+            container.markWaiting(e.reason(), String.valueOf(e.getMessage()), now.plus(START_RETRY_DELAY));
         } catch (IOException e) {
             context.events().report(pod, false, "Failed", "Error: " + e.getMessage());
-            container.waits("RunContainerError", String.valueOf(e.getMessage()), now.plus(Container.LONGEST_BACK_OFF));
+            container.markWaiting(
+                    "RunContainerError", String.valueOf(e.getMessage()), now.plus(Container.MAX_BACK_OFF));
         }
     }
 
-    private void checkShape() throws ContainerStartException {
+    private void requireSingleContainer() throws ContainerStartException {
         if (Json.at(pod, "spec", "containers").size() != 1
                 || !Json.at(pod, "spec", "initContainers").isEmpty()) {
             throw new ContainerStartException(
@@ -255,14 +256,14 @@ final class PodWorker {
 
     private void probe(Container.Running running, Instant now) {
         if (!started && startup != null) {
-            send(startup, running, now);
+            runProbeIfDue(startup, running, now);
             started = startup.hasSucceeded();
             ready = started && readiness == null;
             restartIfFailed(startup, "Startup", now);
             return;
         }
         if (readiness != null) {
-            send(readiness, running, now);
+            runProbeIfDue(readiness, running, now);
             if (readiness.hasSucceeded()) {
                 ready = true;
             } else if (readiness.hasFailed() && ready) {
@@ -271,13 +272,13 @@ final class PodWorker {
             }
         }
         if (liveness != null) {
-            send(liveness, running, now);
+            runProbeIfDue(liveness, running, now);
             restartIfFailed(liveness, "Liveness", now);
         }
     }
 
-    private void send(ProbeState probe, Container.Running running, Instant now) {
-        if (probe.isDue(now)) {
+    private void runProbeIfDue(ProbeState probe, Container.Running running, Instant now) {
+        if (probe.startIfDue(now)) {
             context.prober()
                     .probe(
                             probe.spec(),
@@ -291,7 +292,7 @@ final class PodWorker {
     }
 
     private void restartIfFailed(ProbeState probe, String name, Instant now) {
-        if (probe.hasFailed() && ending == null) {
+        if (probe.hasFailed() && termination == null) {
             context.events().report(pod, false, "Unhealthy", name + " probe failed: " + probe.lastFailure());
             context.events()
                     .report(
@@ -300,7 +301,7 @@ final class PodWorker {
                             "Killing",
                             "Container " + Json.text(containerSpec(), "name") + " failed "
                                     + name.toLowerCase(java.util.Locale.ROOT) + " probe, will be restarted");
-            beginEnd(now, Duration.ZERO, grace());
+            beginTermination(now, Duration.ZERO, grace());
         }
     }
 }

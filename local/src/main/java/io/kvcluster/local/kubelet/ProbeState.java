@@ -6,7 +6,7 @@ import java.time.Instant;
 final class ProbeState {
     private final ProbeSpec spec;
     private Instant next;
-    private boolean underWay;
+    private boolean inFlight;
     private int failures;
     private int successes;
     private String lastFailure = "";
@@ -21,17 +21,17 @@ final class ProbeState {
     }
 
     /** Returns whether the probe is due and, if so, marks it as in flight. */
-    boolean isDue(Instant now) {
-        if (underWay || now.isBefore(next)) {
+    boolean startIfDue(Instant now) {
+        if (inFlight || now.isBefore(next)) {
             return false;
         }
-        underWay = true;
+        inFlight = true;
         next = now.plus(spec.period());
         return true;
     }
 
     void record(Prober.Result result) {
-        underWay = false;
+        inFlight = false;
         if (result.success()) {
             successes++;
             failures = 0;

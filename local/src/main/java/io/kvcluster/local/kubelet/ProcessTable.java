@@ -39,7 +39,7 @@ public final class ProcessTable {
                 .put("folder", folder.toAbsolutePath().toString())
                 .put("pid", process.pid())
                 .put("startTicks", startTicks(process.pid()))
-                .put("boot", boot());
+                .put("boot", bootId());
         Path file = file(pod);
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         Files.createDirectories(folder);
@@ -47,7 +47,7 @@ public final class ProcessTable {
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    public void forget(String pod) {
+    public void remove(String pod) {
         try {
             Files.deleteIfExists(file(pod));
         } catch (IOException e) {
@@ -62,7 +62,7 @@ public final class ProcessTable {
     /** Returns the recorded process of a pod ({@code namespace/name}) if it is still running. */
     public Optional<ProcessHandle> find(String pod) throws IOException {
         try {
-            return living(Json.parse(Files.readAllBytes(file(pod))));
+            return findAlive(Json.parse(Files.readAllBytes(file(pod))));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
@@ -74,12 +74,12 @@ public final class ProcessTable {
         return !recorded.isEmpty() && Files.exists(Path.of(recorded)) && !Files.isSameFile(Path.of(recorded), folder);
     }
 
-    private Optional<ProcessHandle> living(JsonNode entry) throws IOException {
+    private Optional<ProcessHandle> findAlive(JsonNode entry) throws IOException {
         if (isCopied(entry)) {
             return Optional.empty();
         }
         long pid = entry.path("pid").asLong();
-        boolean same = Json.text(entry, "boot").equals(boot())
+        boolean same = Json.text(entry, "boot").equals(bootId())
                 && !Json.text(entry, "startTicks").isEmpty()
                 && Json.text(entry, "startTicks").equals(startTicks(pid));
         return same ? ProcessHandle.of(pid) : Optional.empty();
@@ -96,7 +96,7 @@ public final class ProcessTable {
         }
         int killed = 0;
         for (Path file : files) {
-            Optional<ProcessHandle> stale = living(Json.parse(Files.readAllBytes(file)));
+            Optional<ProcessHandle> stale = findAlive(Json.parse(Files.readAllBytes(file)));
             if (stale.isPresent()) {
                 kill(stale.get());
                 killed++;
@@ -127,7 +127,7 @@ public final class ProcessTable {
         }
     }
 
-    private static String boot() throws IOException {
+    private static String bootId() throws IOException {
         return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
     }
 }

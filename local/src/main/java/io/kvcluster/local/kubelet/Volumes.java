@@ -62,7 +62,7 @@ final class Volumes {
         String name = Json.text(volume, "name");
         if (volume.has("persistentVolumeClaim")) {
             String claim = Json.text(volume, "persistentVolumeClaim", "claimName");
-            String path = objects.claimFolder(pod.namespace(), claim)
+            String path = objects.pvcDirectory(pod.namespace(), claim)
                     .orElseThrow(() -> new ContainerStartException(
                             "ContainerCreating", "persistentvolumeclaim \"" + claim + "\" is not bound"));
             return Files.createDirectories(Path.of(path));

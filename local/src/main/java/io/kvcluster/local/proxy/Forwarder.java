@@ -24,14 +24,14 @@ public final class Forwarder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
     private static final int MAX_CONNECTIONS = 2_000;
     private static final int BACKLOG = 256;
-    private static final int CONNECT_MILLIS = 1_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final ServerSocket listener;
     private final Supplier<List<InetSocketAddress>> targets;
-    private final AtomicInteger turn = new AtomicInteger();
-    private final Semaphore places = new Semaphore(MAX_CONNECTIONS);
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger nextTarget = new AtomicInteger();
+    private final Semaphore connectionPermits = new Semaphore(MAX_CONNECTIONS);
+    private final Set<Socket> openSockets = ConcurrentHashMap.newKeySet();
 
     private Forwarder(ServerSocket listener, Supplier<List<InetSocketAddress>> targets) {
         this.listener = listener;
@@ -66,7 +66,7 @@ public final class Forwarder implements AutoCloseable {
         while (!listener.isClosed()) {
             try {
                 Socket client = listener.accept();
-                if (places.tryAcquire()) {
+                if (connectionPermits.tryAcquire()) {
                     Thread.ofVirtual().name("forward").start(() -> serve(client));
                 } else {
                     client.close();
@@ -80,34 +80,34 @@ public final class Forwarder implements AutoCloseable {
     }
 
     private void serve(Socket client) {
-        open.add(client);
+        openSockets.add(client);
         try (client;
                 Socket target = connect()) {
-            open.add(target);
+            openSockets.add(target);
             client.setTcpNoDelay(true);
             target.setTcpNoDelay(true);
             Thread back = Thread.ofVirtual().name("forward-back").start(() -> copy(target, client));
             copy(client, target);
             back.join();
-            open.remove(target);
+            openSockets.remove(target);
         } catch (IOException e) {
             LOG.debug("failed to forward a connection: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            open.remove(client);
-            places.release();
+            openSockets.remove(client);
+            connectionPermits.release();
         }
     }
 
     private Socket connect() throws IOException {
         List<InetSocketAddress> all = targets.get();
-        int first = turn.getAndIncrement();
+        int first = nextTarget.getAndIncrement();
         for (int i = 0; i < all.size(); i++) {
             InetSocketAddress target = all.get(Math.floorMod(first + i, all.size()));
             Socket socket = new Socket();
             try {
-                socket.connect(target, CONNECT_MILLIS);
+                socket.connect(target, CONNECT_TIMEOUT_MILLIS);
                 return socket;
             } catch (IOException e) {
                 socket.close();
@@ -145,6 +145,6 @@ public final class Forwarder implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
-        open.forEach(Forwarder::closeQuietly);
+        openSockets.forEach(Forwarder::closeQuietly);
     }
 }

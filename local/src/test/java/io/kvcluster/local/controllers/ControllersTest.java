@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The controllers without a kubelet: pods are made ready by hand. */
 class ControllersTest {
-    private static final WriteOptions AS_TEST = WriteOptions.by("test");
+    private static final WriteOptions AS_TEST = WriteOptions.forManager("test");
 
     @TempDir
     Path folder;
@@ -218,7 +218,7 @@ class ControllersTest {
                 BuiltInKinds.POD,
                 "default",
                 "{metadata: {name: user}, spec: {containers: [{name: c, image: \"i:1\"}], volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]}}");
-        api.resources().delete(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, "default", "c", DeleteOptions.PLAIN);
+        api.resources().delete(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, "default", "c", DeleteOptions.DEFAULT);
         assertThat(exists(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, "c")).isTrue();
         confirmDeletion("user");
         await().until(() -> !exists(BuiltInKinds.PERSISTENT_VOLUME_CLAIM, "c") && !Files.exists(path));
@@ -265,7 +265,7 @@ class ControllersTest {
         create(BuiltInKinds.NAMESPACE, "", "metadata: {name: n}");
         create(BuiltInKinds.CONFIG_MAP, "n", "metadata: {name: held, finalizers: [example.com/hold]}");
         Resources resources = api.resources();
-        resources.delete(BuiltInKinds.NAMESPACE, "", "n", DeleteOptions.PLAIN);
+        resources.delete(BuiltInKinds.NAMESPACE, "", "n", DeleteOptions.DEFAULT);
         org.assertj.core.api.Assertions.assertThatThrownBy(
                         () -> create(BuiltInKinds.CONFIG_MAP, "n", "metadata: {name: more}"))
                 .hasMessageContaining("because it is being terminated");

@@ -23,11 +23,11 @@ class CreationBackOffTest {
 
     @Test
     void aRefusedPodIsNotTriedAgainBeforeThePauseEndsOrItsSetChanges() {
-        backOff.refused(set(1), "a-0");
-        assertThat(backOff.isPaused(set(1), "a-0")).isTrue();
-        assertThat(backOff.isPaused(set(1), "a-1")).isFalse();
-        assertThat(backOff.isPaused(set(2), "a-0")).as("corrected").isFalse();
+        backOff.recordFailure(set(1), "a-0");
+        assertThat(backOff.isBackingOff(set(1), "a-0")).isTrue();
+        assertThat(backOff.isBackingOff(set(1), "a-1")).isFalse();
+        assertThat(backOff.isBackingOff(set(2), "a-0")).as("corrected").isFalse();
         now.set(Instant.EPOCH.plusSeconds(5));
-        assertThat(backOff.isPaused(set(1), "a-0")).isFalse();
+        assertThat(backOff.isBackingOff(set(1), "a-0")).isFalse();
     }
 }

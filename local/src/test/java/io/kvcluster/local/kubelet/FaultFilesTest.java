@@ -35,8 +35,8 @@ class FaultFilesTest {
 
     @Test
     void onlyInAClusterForExperimentsDoesAProcessGetAFaultFile() throws Exception {
-        assertThat(launched(FaultFiles.in(folder, false)).environment()).doesNotContainKey("KV_EXPERIMENT_FILE");
-        assertThat(launched(FaultFiles.in(folder, true)).environment())
+        assertThat(launched(FaultFiles.create(folder, false)).environment()).doesNotContainKey("KV_EXPERIMENT_FILE");
+        assertThat(launched(FaultFiles.create(folder, true)).environment())
                 .containsEntry(
                         "KV_EXPERIMENT_FILE", folder.resolve("default_kv-0").toString());
     }
@@ -44,13 +44,13 @@ class FaultFilesTest {
     @Test
     void faultsOfAnEarlierRunAreForgotten() throws IOException {
         Files.writeString(folder.resolve("default_kv-0"), "peers.cut=both");
-        FaultFiles.in(folder, true);
+        FaultFiles.create(folder, true);
         assertThat(folder).isEmptyDirectory();
     }
 
     @Test
     void itReturnsWhenTheProcessSaysThatTheFaultsAreInForceAndNotBefore() throws Exception {
-        FaultFiles faults = FaultFiles.in(folder, true);
+        FaultFiles faults = FaultFiles.create(folder, true);
         RunningPod pod = pod(new ProcessBuilder("sleep", "60").start(), true);
         try {
             CompletableFuture<Void> done = CompletableFuture.runAsync(
@@ -68,7 +68,7 @@ class FaultFilesTest {
 
     @Test
     void aProcessThatEndedTakesOverNothing() throws Exception {
-        FaultFiles faults = FaultFiles.in(folder, true);
+        FaultFiles faults = FaultFiles.create(folder, true);
         Process ended = new ProcessBuilder(JAVA.toString(), "-version").start();
         assertThat(ended.waitFor()).isZero();
         assertThatThrownBy(() -> faults.inject(pod(ended, false), Map.of()))
@@ -79,7 +79,7 @@ class FaultFilesTest {
     @Test
     void withoutExperimentsNothingCanBeMadeToSuffer() throws Exception {
         Process process = new ProcessBuilder(JAVA.toString(), "-version").start();
-        assertThatThrownBy(() -> FaultFiles.in(folder, false).inject(pod(process, true), Map.of()))
+        assertThatThrownBy(() -> FaultFiles.create(folder, false).inject(pod(process, true), Map.of()))
                 .hasMessageContaining("fault injection is not enabled");
         process.destroyForcibly();
     }

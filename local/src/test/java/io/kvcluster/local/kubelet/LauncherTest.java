@@ -19,7 +19,7 @@ class LauncherTest {
         ObjectNode pod = Json.parseYamlDocuments("metadata: {namespace: default, name: kv-0}")
                 .getFirst();
         ImageCommand image = new ImageCommand("test/node", List.of("-Dimage"), "x.jar", "Main", Map.of());
-        return new Launcher(Path.of("java"), List.of(image), FaultFiles.in(folder, false))
+        return new Launcher(Path.of("java"), List.of(image), FaultFiles.create(folder, false))
                 .prepare(pod, Json.parseYamlDocuments(container).getFirst(), "127.0.0.9", Map.of(), new ObjectCache())
                 .command();
     }

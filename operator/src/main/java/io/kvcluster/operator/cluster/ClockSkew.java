@@ -10,11 +10,11 @@ import java.util.TreeMap;
 final class ClockSkew {
     private ClockSkew() {}
 
-    static void plan(Observation world, List<Wait> waits) {
-        new TreeMap<>(world.pods())
+    static void plan(Observation observation, List<Wait> waits) {
+        new TreeMap<>(observation.pods())
                 .forEach(
                         (name, pod) -> pod.report()
-                                .filter(report -> report.clockOutOfStep())
+                                .filter(report -> report.clockSkewed())
                                 .ifPresent(
                                         report -> waits.add(
                                                 new Wait(

@@ -12,15 +12,15 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
-import io.kvcluster.operator.definition.Definition;
+import io.kvcluster.operator.definition.CrdManager;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.EffectiveSpec;
-import io.kvcluster.operator.observation.LastPasses;
+import io.kvcluster.operator.observation.KubernetesLookup;
+import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Observer;
 import io.kvcluster.operator.observation.ResourceReader;
-import io.kvcluster.operator.observation.Site;
 import io.kvcluster.operator.observation.SpecRules;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
@@ -41,51 +41,51 @@ import org.slf4j.LoggerFactory;
 /** Reconciles a KvCluster: observe, plan, run, report. The package documentation describes the phases. */
 public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<KvCluster> {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterReconciler.class);
-    private static final Duration BUSY = Duration.ofSeconds(1);
-    private static final Duration SETTLED = Duration.ofSeconds(10);
+    private static final Duration BUSY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(10);
 
     private final NodeAdmin nodes;
     private final Observer observer;
     private final Planner planner;
     private final StepRunner runner;
     private final Deletion deletion;
-    private final Decisions decisions;
+    private final DecisionRecorder decisions;
     private final StatusWriter statuses;
     private final Privileges privileges;
-    private final Predicate<String> knows;
-    private final LastPasses lastPasses;
+    private final Predicate<String> cachesSynced;
+    private final LatestReconciliations latestResults;
     private final OperatorMetrics metrics;
     private final InstantSource clock;
-    private final BooleanSupplier leads;
+    private final BooleanSupplier holdsLease;
 
     /**
      * @param podDefaults storage pod settings that do not come from the spec
-     * @param leads whether this replica still holds the lease; checked before writes
-     * @param knows whether the caches of a namespace have synced; until then, an object missing from them may still
+     * @param holdsLease whether this replica still holds the lease; checked before writes
+     * @param cachesSynced whether the caches of a namespace have synced; until then, an object missing from them may still
      *     exist
      */
     public ClusterReconciler(
             KubernetesClient client,
-            Definition definition,
+            CrdManager definition,
             NodeAdmin nodes,
-            Site site,
+            KubernetesLookup site,
             PodSettings podDefaults,
             boolean privilegedPods,
-            LastPasses lastPasses,
+            LatestReconciliations latestResults,
             OperatorMetrics metrics,
             InstantSource clock,
-            BooleanSupplier leads,
-            Predicate<String> knows) {
+            BooleanSupplier holdsLease,
+            Predicate<String> cachesSynced) {
         this.nodes = nodes;
-        this.lastPasses = lastPasses;
+        this.latestResults = latestResults;
         this.metrics = metrics;
         this.clock = clock;
-        this.leads = leads;
-        this.knows = knows;
+        this.holdsLease = holdsLease;
+        this.cachesSynced = cachesSynced;
         this.observer = new Observer(nodes, site, clock);
         this.planner = new Planner(podDefaults);
         this.privileges = new Privileges(privilegedPods);
-        this.decisions = new Decisions(client, clock, metrics);
+        this.decisions = new DecisionRecorder(client, clock, metrics);
         this.statuses = new StatusWriter(definition);
         this.runner =
                 new StepRunner(client, nodes, decisions, () -> UUID.randomUUID().toString());
@@ -94,58 +94,60 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
 
     @Override
     public List<EventSource<?, KvCluster>> prepareEventSources(EventSourceContext<KvCluster> context) {
-        return Sources.of(context, nodes);
+        return EventSources.of(context, nodes);
     }
 
     @Override
     public UpdateControl<KvCluster> reconcile(KvCluster cluster, Context<KvCluster> context) {
-        if (!knows.test(cluster.getMetadata().getNamespace())) {
-            return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(BUSY);
+        if (!cachesSynced.test(cluster.getMetadata().getNamespace())) {
+            return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(BUSY_INTERVAL);
         }
         Instant started = clock.instant();
         EffectiveSpec effectiveSpec = effectiveSpec(cluster, context);
         if (effectiveSpec.spec().isEmpty()) {
             KvClusterStatus invalid = StatusCalculator.invalid(cluster, effectiveSpec, started);
-            lastPasses.reported(ClusterKey.of(cluster), invalid, started);
+            latestResults.reported(ClusterKey.of(cluster), invalid, started);
             metrics.cluster(ClusterKey.of(cluster), invalid, false);
-            return leads.getAsBoolean() ? report(cluster, invalid, context, SETTLED) : nothing();
+            return holdsLease.getAsBoolean()
+                    ? writeStatus(cluster, invalid, context, SETTLED_INTERVAL)
+                    : skipWithoutLease();
         }
-        Observation world = observer.observe(cluster, effectiveSpec, caches(context));
-        lastPasses.observed(world);
-        Plan plan = planner.plan(world);
-        if (!plan.steps().isEmpty() && !leads.getAsBoolean()) {
-            return nothing();
+        Observation observation = observer.observe(cluster, effectiveSpec, caches(context));
+        latestResults.observed(observation);
+        Plan plan = planner.plan(observation);
+        if (!plan.steps().isEmpty() && !holdsLease.getAsBoolean()) {
+            return skipWithoutLease();
         }
         List<Wait> failures = runner.run(cluster, plan.steps(), () -> recheck(context));
         List<Wait> waits = new ArrayList<>(plan.waits());
         waits.addAll(failures);
-        statuses.older().ifPresent(waits::add);
-        privileges.kept(world.spec()).ifPresent(waits::add);
-        KvClusterStatus status =
-                StatusCalculator.of(world, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress());
-        lastPasses.reported(world.key(), status, world.now());
-        if (plan.steps().isEmpty() && !statuses.has(cluster, status) && !leads.getAsBoolean()) {
-            return nothing();
+        statuses.outdatedCrdWarning().ifPresent(waits::add);
+        privileges.retainedWarning(observation.spec()).ifPresent(waits::add);
+        KvClusterStatus status = StatusCalculator.of(
+                observation, waits, plan.steps().stream().anyMatch(Step::isProgress), plan.progress());
+        latestResults.reported(observation.key(), status, observation.now());
+        if (plan.steps().isEmpty() && !statuses.isCurrent(cluster, status) && !holdsLease.getAsBoolean()) {
+            return skipWithoutLease();
         }
-        tell(world, status, waits);
+        recordChanges(observation, status, waits);
         metrics.reconciled("done", Duration.between(started, clock.instant()));
-        boolean rests = plan.isSettled()
-                || plan.isPatient() && failures.size() == plan.steps().size();
-        return report(cluster, status, context, rests ? SETTLED : BUSY);
+        boolean idle = plan.isSettled()
+                || plan.allowsSlowRetry() && failures.size() == plan.steps().size();
+        return writeStatus(cluster, status, context, idle ? SETTLED_INTERVAL : BUSY_INTERVAL);
     }
 
     @Override
     public DeleteControl cleanup(KvCluster cluster, Context<KvCluster> context) {
-        if (!leads.getAsBoolean()) {
-            return DeleteControl.noFinalizerRemoval().rescheduleAfter(BUSY.toMillis());
+        if (!holdsLease.getAsBoolean()) {
+            return DeleteControl.noFinalizerRemoval().rescheduleAfter(BUSY_INTERVAL.toMillis());
         }
         ClusterKey key = ClusterKey.of(cluster);
         nodes.forget(key);
-        lastPasses.forget(key);
+        latestResults.forget(key);
         metrics.forget(key);
         return deletion.proceed(cluster)
                 ? DeleteControl.defaultDelete()
-                : DeleteControl.noFinalizerRemoval().rescheduleAfter(BUSY.toMillis());
+                : DeleteControl.noFinalizerRemoval().rescheduleAfter(BUSY_INTERVAL.toMillis());
     }
 
     /**
@@ -164,10 +166,10 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
     }
 
     /** Skips the reconciliation because another replica may hold the lease. The election halts this process if so. */
-    private UpdateControl<KvCluster> nothing() {
+    private UpdateControl<KvCluster> skipWithoutLease() {
         LOG.warn("skipping reconciliation: this replica no longer holds the lease");
         metrics.reconciled("not-leading", Duration.ZERO);
-        return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(BUSY);
+        return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(BUSY_INTERVAL);
     }
 
     private StepRunner.Recheck recheck(Context<KvCluster> context) {
@@ -178,40 +180,41 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
                 .withName(key.name())
                 .require();
         EffectiveSpec effectiveSpec = effectiveSpec(cluster, context);
-        Observation world = observer.observe(cluster, effectiveSpec, ResourceReader.live(context.getClient(), key));
-        boolean going = cluster.getMetadata().getDeletionTimestamp() != null;
-        boolean mayAct = !going && leads.getAsBoolean();
-        return new StepRunner.Recheck(world, mayAct ? planner.plan(world) : Plan.NOTHING);
+        Observation observation =
+                observer.observe(cluster, effectiveSpec, ResourceReader.live(context.getClient(), key));
+        boolean deleting = cluster.getMetadata().getDeletionTimestamp() != null;
+        boolean mayAct = !deleting && holdsLease.getAsBoolean();
+        return new StepRunner.Recheck(observation, mayAct ? planner.plan(observation) : Plan.NOTHING);
     }
 
     /** Reports new waits and operation changes as events and log lines, and updates the metrics. */
-    private void tell(Observation world, KvClusterStatus status, List<Wait> waits) {
-        KvCluster cluster = world.cluster();
+    private void recordChanges(Observation observation, KvClusterStatus status, List<Wait> waits) {
+        KvCluster cluster = observation.cluster();
         KvClusterStatus before = cluster.getStatus();
         for (Wait wait : waits) {
-            boolean known = before != null && before.blockedBy().stream().anyMatch(wait::isToldBy);
+            boolean known = before != null && before.blockedBy().stream().anyMatch(wait::matches);
             // A PodDisruptionBudget's status lags briefly after a pod returns, so a refused eviction is routine.
             if (!known && wait.check() != Check.EVICTION_REFUSED) {
-                decisions.waits(cluster, wait);
+                decisions.waitStarted(cluster, wait);
             }
         }
         // An older CRD drops status.operation, so every reconciliation would announce it as new.
-        if (statuses.older().isEmpty()) {
+        if (statuses.outdatedCrdWarning().isEmpty()) {
             OperationStatus.announcements(
                             before == null ? null : before.operation(), status.operation(), clock.instant())
                     .forEach(each -> decisions.operation(cluster, each.reason(), each.text()));
         }
-        metrics.cluster(world.key(), status, world.spec().stopped());
+        metrics.cluster(observation.key(), status, observation.spec().stopped());
     }
 
-    private UpdateControl<KvCluster> report(
+    private UpdateControl<KvCluster> writeStatus(
             KvCluster cluster, KvClusterStatus status, Context<KvCluster> context, Duration next) {
         statuses.write(cluster, status, context);
         return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(next);
     }
 
     private EffectiveSpec effectiveSpec(KvCluster cluster, Context<KvCluster> context) {
-        return SpecRules.effectiveSpec(cluster, spec -> privileges.refused(spec, caches(context)));
+        return SpecRules.effectiveSpec(cluster, spec -> privileges.violations(spec, caches(context)));
     }
 
     private static ResourceReader caches(Context<KvCluster> context) {

@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
  */
 final class Deletion {
     /** Maximum wait for a terminating pod. A pod that remains longer is on an unresponsive Kubernetes node. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration POD_TERMINATION_TIMEOUT = Duration.ofSeconds(60);
 
     /** The finalizer set by --cascade=orphan, which keeps all objects, including pods and volumes. */
     private static final String ORPHAN = "orphan";
@@ -61,22 +61,23 @@ final class Deletion {
             return true;
         }
         try {
-            return clear(cluster);
+            return deleteObjects(cluster);
         } catch (KubernetesClientException e) {
             // Deleting a namespace removes the operator's permissions in it, but also all the cluster's objects.
-            if (e.getCode() == FORBIDDEN && isEnding(cluster.getMetadata().getNamespace())) {
+            if (e.getCode() == FORBIDDEN
+                    && isNamespaceTerminating(cluster.getMetadata().getNamespace())) {
                 return true;
             }
             throw e;
         }
     }
 
-    private boolean isEnding(String name) {
+    private boolean isNamespaceTerminating(String name) {
         Namespace namespace = client.namespaces().withName(name).get();
         return namespace == null || namespace.getMetadata().getDeletionTimestamp() != null;
     }
 
-    private boolean clear(KvCluster cluster) {
+    private boolean deleteObjects(KvCluster cluster) {
         ClusterKey key = ClusterKey.of(cluster);
         ResourceReader live = ResourceReader.live(client, key);
         Map<Boolean, List<StatefulSet>> byOwner = live.all(StatefulSet.class).stream()
@@ -97,20 +98,20 @@ final class Deletion {
                 cluster,
                 key,
                 live.all(PersistentVolumeClaim.class).stream()
-                        .filter(claim -> !isOfAny(others, Names::claim, claim))
+                        .filter(claim -> !belongsToAny(others, Names::claim, claim))
                         .toList());
         List<Pod> pods = live.all(Pod.class).stream()
-                .filter(pod -> !isOfAny(others, UnaryOperator.identity(), pod))
+                .filter(pod -> !belongsToAny(others, UnaryOperator.identity(), pod))
                 .toList();
-        pods.stream().filter(Deletion::isLeftBehind).forEach(pod -> runner.delete(key, pod));
-        return pods.stream().allMatch(this::isPastWaitingFor);
+        pods.stream().filter(Deletion::isOrphaned).forEach(pod -> runner.delete(key, pod));
+        return pods.stream().allMatch(this::hasTerminationTimedOut);
     }
 
     /**
      * Returns whether the pod or PVC belongs to one of these StatefulSets, which have another owner and must be left
      * intact.
      */
-    private static boolean isOfAny(List<StatefulSet> sets, UnaryOperator<String> prefix, HasMetadata object) {
+    private static boolean belongsToAny(List<StatefulSet> sets, UnaryOperator<String> prefix, HasMetadata object) {
         return sets.stream()
                 .anyMatch(set -> Names.isPodOf(
                         object.getMetadata().getName(),
@@ -121,7 +122,7 @@ final class Deletion {
      * Returns whether the pod has no owner and so will not be garbage-collected. This happens if the cluster is deleted
      * while its StatefulSet is being recreated.
      */
-    private static boolean isLeftBehind(Pod pod) {
+    private static boolean isOrphaned(Pod pod) {
         return pod.getMetadata().getDeletionTimestamp() == null
                 && pod.getMetadata().getOwnerReferences().isEmpty()
                 && Labels.NODE.equals(pod.getMetadata().getLabels().get(Labels.COMPONENT));
@@ -130,7 +131,7 @@ final class Deletion {
     private void reclaim(KvCluster cluster, ClusterKey key, List<PersistentVolumeClaim> claims) {
         KvClusterStatus status = cluster.getStatus();
         RingStatus ring = status == null ? null : status.ring();
-        String stamp = Reclaim.stamp(clock.instant());
+        String stamp = Reclaim.quarantineTime(clock.instant());
         for (Reclaim.Action action : Reclaim.actions(
                 policy(cluster), claims, Optional.ofNullable(ring).map(RingStatus::clusterId), stamp)) {
             switch (action) {
@@ -153,8 +154,9 @@ final class Deletion {
                 .orElse(ReclaimPolicy.RETAIN);
     }
 
-    private boolean isPastWaitingFor(Pod pod) {
+    private boolean hasTerminationTimedOut(Pod pod) {
         String deleted = pod.getMetadata().getDeletionTimestamp();
-        return deleted != null && Instant.parse(deleted).plus(PATIENCE).isBefore(clock.instant());
+        return deleted != null
+                && Instant.parse(deleted).plus(POD_TERMINATION_TIMEOUT).isBefore(clock.instant());
     }
 }

@@ -20,24 +20,25 @@ import java.util.List;
 final class LostStores {
     private LostStores() {}
 
-    static void plan(Observation world, List<Wait> waits) {
-        for (Ring ring : world.ring().stream().toList()) {
+    static void plan(Observation observation, List<Wait> waits) {
+        for (Ring ring : observation.ring().stream().toList()) {
             for (Member member : ring.members()) {
                 if (member.getState() != MemberState.REPLACED
-                        && world.hasLostStore(member)
-                        && !ReplacedStores.isReplaceable(world, member)) {
+                        && observation.hasLostStore(member)
+                        && !ReplacedStores.isReplaceable(observation, member)) {
                     waits.add(new Wait(
                             Check.STORE_LOST,
                             "Pod/" + member.getName(),
-                            why(world, ring, member),
-                            remedy(member) + "; " + RecoveryRequest.hint(world)));
+                            why(observation, ring, member),
+                            remedy(member) + "; " + RecoveryRequest.hint(observation)));
                 }
             }
         }
     }
 
-    private static String why(Observation world, Ring ring, Member member) {
-        String found = world.pod(member.getName())
+    private static String why(Observation observation, Ring ring, Member member) {
+        String found = observation
+                .pod(member.getName())
                 .flatMap(PodView::report)
                 .map(NodeReport::storeId)
                 .orElse("another store");

@@ -11,7 +11,7 @@ import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.resources.Delays;
+import io.kvcluster.operator.resources.ReplicationDelays;
 import io.kvcluster.operator.status.StatusCalculator;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
@@ -36,35 +36,38 @@ final class NextRing {
 
     private NextRing() {}
 
-    /** @param given whether every reachable member has the current ring */
-    static MoveProgress plan(Observation world, Ring ring, boolean given, List<Step> steps, List<Wait> waits) {
-        RingMoves.staleMarks(world, ring).forEach(mark -> steps.add(new Step.UnmarkDrained(mark.claim(), mark.uid())));
-        RingMoves.Decision moves = RingMoves.decide(world, ring);
+    /** @param distributed whether every reachable member has the current ring */
+    static MoveProgress plan(
+            Observation observation, Ring ring, boolean distributed, List<Step> steps, List<Wait> waits) {
+        RingMoves.staleMarks(observation, ring)
+                .forEach(mark -> steps.add(new Step.UnmarkDrained(mark.claim(), mark.uid())));
+        RingMoves.Decision moves = RingMoves.decide(observation, ring);
         waits.addAll(moves.waits());
-        Optional<Step.AdvanceRing> next = next(world, ring, moves, waits);
-        switch (RecoveryRequest.decide(world, ring, () -> StatusCalculator.requiresRecovery(world, ring), waits)) {
+        Optional<Step.AdvanceRing> next = next(observation, ring, moves, waits);
+        switch (RecoveryRequest.decide(
+                observation, ring, () -> StatusCalculator.requiresRecovery(observation, ring), waits)) {
             case RecoveryRequest.Apply(Ring recovered, String summary) ->
                 steps.add(new Step.ForcedRecovery(recovered, summary));
             case RecoveryRequest.Refuse(String confirmation, String annotation) ->
                 steps.add(new Step.RefuseRecovery(confirmation, annotation));
             case RecoveryRequest.None() ->
-                next.filter(_ -> given)
-                        .ifPresent(step ->
-                                minority(world, ring, step.next()).ifPresentOrElse(waits::add, () -> steps.add(step)));
+                next.filter(_ -> distributed)
+                        .ifPresent(step -> waitForMajority(observation, ring, step.next())
+                                .ifPresentOrElse(waits::add, () -> steps.add(step)));
         }
         moves.marks().forEach(mark -> steps.add(new Step.MarkDrained(mark.claim(), mark.uid(), mark.storeId())));
         return moves.progress();
     }
 
     private static Optional<Step.AdvanceRing> next(
-            Observation world, Ring ring, RingMoves.Decision moves, List<Wait> waits) {
-        Defaults wanted = defaults(world, ring, waits);
+            Observation observation, Ring ring, RingMoves.Decision moves, List<Wait> waits) {
+        Defaults wanted = defaults(observation, ring, waits);
         // Single-leader mode does not support siblings, so leave that mode before changing conflict resolution.
         boolean later = ring.table().getMode() == Mode.SINGLE_LEADER
                 && !wanted.getConflictResolution().equals(ring.defaults().getConflictResolution());
         return later || wanted.equals(ring.defaults())
                 ? moves.next().map(next -> new Step.AdvanceRing(next.ring(), next.change(), next.routine()))
-                : ofOtherDefaults(world, ring, wanted, waits);
+                : changeDefaults(observation, ring, wanted, waits);
     }
 
     /**
@@ -72,14 +75,14 @@ final class NextRing {
      * strong, so that level is set only after every member has reported Raft support. Once set, it is not withdrawn
      * when a member goes down.
      */
-    private static Defaults defaults(Observation world, Ring ring, List<Wait> waits) {
-        Defaults wanted = defaults(world.spec());
+    private static Defaults defaults(Observation observation, Ring ring, List<Wait> waits) {
+        Defaults wanted = defaults(observation.spec());
         if (ring.table().getMode() == Mode.SINGLE_LEADER) {
-            Optional<ReplicationDelay> delay = Delays.of(world.spec());
+            Optional<ReplicationDelay> delay = ReplicationDelays.of(observation.spec());
             wanted = delay.isEmpty()
                     ? wanted
                     : wanted.toBuilder()
-                            .setReplicationDelay(Delays.inRing(delay.get()))
+                            .setReplicationDelay(ReplicationDelays.toProto(delay.get()))
                             .build();
         }
         if (!wanted.getConsistency().equals(STRONG)
@@ -88,17 +91,18 @@ final class NextRing {
         }
         Optional<Member> missing = ring.members().stream()
                 .filter(member -> !member.getDiskGone())
-                .filter(member -> world.report(member)
+                .filter(member -> observation
+                        .report(member)
                         .filter(report -> report.moves().groups().isPresent())
                         .isEmpty())
                 .findFirst();
         missing.ifPresent(member -> waits.add(new Wait(
                 Check.CHANGE_HELD,
-                "KvCluster/" + world.key().name(),
+                "KvCluster/" + observation.key().name(),
                 "the default consistency level stays quorum until every member is up and supports level strong; "
                         + member.getName() + " has not reported support",
                 "set spec.image to a release that supports level strong, and make sure that the pod is running")));
-        return missing.isEmpty() ? wanted : firstDefaults(world.spec());
+        return missing.isEmpty() ? wanted : firstDefaults(observation.spec());
     }
 
     /** Returns defaults that every release accepts. */
@@ -109,15 +113,15 @@ final class NextRing {
                 : wanted;
     }
 
-    private static Optional<Step.AdvanceRing> ofOtherDefaults(
-            Observation world, Ring ring, Defaults wanted, List<Wait> waits) {
+    private static Optional<Step.AdvanceRing> changeDefaults(
+            Observation observation, Ring ring, Defaults wanted, List<Wait> waits) {
         return switch (RingChange.next(ring, table -> table.setDefaults(wanted))) {
             case RingCheck.Valid(Ring next) ->
                 Optional.of(new Step.AdvanceRing(next, difference(ring.defaults(), wanted), false));
             case RingCheck.Invalid invalid -> {
                 waits.add(new Wait(
                         Check.NO_NEXT_RING,
-                        "KvCluster/" + world.key().name(),
+                        "KvCluster/" + observation.key().name(),
                         "cannot build a valid ring from the spec: " + invalid.message(),
                         "correct the spec"));
                 yield Optional.empty();
@@ -129,31 +133,34 @@ final class NextRing {
      * Returns a wait unless a majority uses the current ring. Members whose disk is lost in either ring can never
      * report and are not counted.
      */
-    private static Optional<Wait> minority(Observation world, Ring ring, Ring next) {
+    private static Optional<Wait> waitForMajority(Observation observation, Ring ring, Ring next) {
         List<Member> voters = ring.members().stream()
                 .filter(member ->
                         !next.member(member.getStoreId()).orElse(member).getDiskGone())
                 .toList();
-        long told =
-                voters.stream().filter(member -> usesIt(world, ring, member)).count();
-        return voters.isEmpty() || 2 * told > voters.size()
+        long confirmed = voters.stream()
+                .filter(member -> usesRing(observation, ring, member))
+                .count();
+        return voters.isEmpty() || 2 * confirmed > voters.size()
                 ? Optional.empty()
                 : Optional.of(new Wait(
                         Check.WAITING_FOR_MAJORITY,
-                        "KvCluster/" + world.key().name(),
-                        told + " of the " + voters.size() + " members have confirmed ring epoch " + ring.epoch()
+                        "KvCluster/" + observation.key().name(),
+                        confirmed + " of the " + voters.size() + " members have confirmed ring epoch " + ring.epoch()
                                 + "; the next ring requires a majority",
-                        "restore a majority of the members; " + RecoveryRequest.hint(world)));
+                        "restore a majority of the members; " + RecoveryRequest.hint(observation)));
     }
 
-    private static boolean usesIt(Observation world, Ring ring, Member member) {
-        boolean says = world.report(member)
+    private static boolean usesRing(Observation observation, Ring ring, Member member) {
+        boolean reported = observation
+                .report(member)
                 .filter(report ->
                         report.ringEpoch() == ring.epoch() && report.ringHash().equals(ring.hash()))
                 .isPresent();
-        return says
-                || world.report(member)
-                        .flatMap(_ -> world.pod(member.getName()))
+        return reported
+                || observation
+                        .report(member)
+                        .flatMap(_ -> observation.pod(member.getName()))
                         .flatMap(PodView::state)
                         .flatMap(WatchState::acknowledged)
                         .filter(known -> known.ring().hash().equals(ring.hash()))
@@ -169,9 +176,9 @@ final class NextRing {
         return String.join(", ", changes);
     }
 
-    private static void compare(String what, String before, String after, List<String> changes) {
+    private static void compare(String field, String before, String after, List<String> changes) {
         if (!before.equals(after)) {
-            changes.add(what + " " + before + " -> " + after);
+            changes.add(field + " " + before + " -> " + after);
         }
     }
 

@@ -9,10 +9,9 @@ import io.kvcluster.crd.Mode;
 import io.kvcluster.operator.moves.PodRemoval;
 import io.kvcluster.operator.moves.RingMoves;
 import io.kvcluster.operator.observation.Observation;
-import io.kvcluster.operator.observation.Shape;
+import io.kvcluster.operator.observation.PodLayout;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClientService;
-import io.kvcluster.operator.resources.Difference;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.NodeDisruptionBudget;
@@ -20,10 +19,11 @@ import io.kvcluster.operator.resources.NodeNetworkPolicy;
 import io.kvcluster.operator.resources.NodeServiceAccount;
 import io.kvcluster.operator.resources.NodeStatefulSet;
 import io.kvcluster.operator.resources.NodesService;
+import io.kvcluster.operator.resources.ObjectDiff;
 import io.kvcluster.operator.resources.Owner;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.resources.RingConfigMap;
-import io.kvcluster.operator.volumes.Claims;
+import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.ring.Ring;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,33 +35,41 @@ final class ObjectPlan {
     private ObjectPlan() {}
 
     /** @param pods false to skip the StatefulSets, so that no pods start */
-    static void plan(Observation world, PodSettings podDefaults, boolean pods, List<Step> steps, List<Wait> waits) {
-        KvCluster cluster = world.cluster();
+    static void plan(
+            Observation observation, PodSettings podDefaults, boolean pods, List<Step> steps, List<Wait> waits) {
+        KvCluster cluster = observation.cluster();
         for (HasMetadata desired : List.of(
                 NodeServiceAccount.desired(cluster),
                 NodesService.desired(cluster),
                 ClientService.desired(cluster),
-                budget(world),
-                NodeNetworkPolicy.desired(cluster, podDefaults.operators()))) {
-            put(cluster, find(world.plain(), desired), Difference.sealed(desired), 0, steps, waits);
+                budget(observation),
+                NodeNetworkPolicy.desired(cluster, podDefaults.operatorNamespace()))) {
+            createOrUpdate(
+                    cluster,
+                    find(observation.supportingObjects(), desired),
+                    ObjectDiff.withHash(desired),
+                    0,
+                    steps,
+                    waits);
         }
         // Once created, the leader Service outlives a change of mode, because clients use its address.
-        HasMetadata leader = Difference.sealed(ClientService.leader(cluster));
-        Optional<HasMetadata> existingLeader = find(world.plain(), leader);
-        if (world.spec().mode() == Mode.SINGLE_LEADER || existingLeader.isPresent()) {
-            put(cluster, existingLeader, leader, 0, steps, waits);
+        HasMetadata leader = ObjectDiff.withHash(ClientService.leader(cluster));
+        Optional<HasMetadata> existingLeader = find(observation.supportingObjects(), leader);
+        if (observation.spec().mode() == Mode.SINGLE_LEADER || existingLeader.isPresent()) {
+            createOrUpdate(cluster, existingLeader, leader, 0, steps, waits);
         }
-        if (world.ringMap().isEmpty()) {
+        if (observation.ringMap().isEmpty()) {
             steps.add(new Step.CreateRingMap(RingConfigMap.skeleton(cluster)));
         }
         if (pods) {
-            Map<String, Integer> zones = new LinkedHashMap<>(world.shape().podsByZone());
-            world.statefulSets().forEach(set -> zones.putIfAbsent(zone(set), 0));
+            Map<String, Integer> zones =
+                    new LinkedHashMap<>(observation.layout().podsByZone());
+            observation.statefulSets().forEach(set -> zones.putIfAbsent(zone(set), 0));
             zones.forEach((zone, count) -> {
-                if (world.spec().stopped()) {
-                    stop(world, zone, podDefaults, steps, waits);
+                if (observation.spec().stopped()) {
+                    stop(observation, zone, podDefaults, steps, waits);
                 } else {
-                    statefulSet(world, zone, count, podDefaults, steps, waits);
+                    statefulSet(observation, zone, count, podDefaults, steps, waits);
                 }
             });
         }
@@ -72,24 +80,24 @@ final class ObjectPlan {
      * when the cluster resumes.
      */
     private static void stop(
-            Observation world, String zone, PodSettings podDefaults, List<Step> steps, List<Wait> waits) {
+            Observation observation, String zone, PodSettings podDefaults, List<Step> steps, List<Wait> waits) {
         Optional<StatefulSet> existing =
-                existing(world, zone).filter(set -> set.getMetadata().getDeletionTimestamp() == null);
+                existing(observation, zone).filter(set -> set.getMetadata().getDeletionTimestamp() == null);
         if (existing.isEmpty()) {
             return;
         }
         int now = existing.get().getSpec().getReplicas();
-        StatefulSet none = sealed(world, zone, 0, podDefaults, existing);
-        if (now > 0 && Owner.isOurs(world.cluster(), existing.get())) {
+        StatefulSet none = desiredStatefulSet(observation, zone, 0, podDefaults, existing);
+        if (now > 0 && Owner.isOurs(observation.cluster(), existing.get())) {
             steps.add(new Step.StopPods(none, now));
         } else {
-            put(world.cluster(), existing, none, 0, steps, waits);
+            createOrUpdate(observation.cluster(), existing, none, 0, steps, waits);
         }
     }
 
-    private static Optional<StatefulSet> existing(Observation world, String zone) {
-        String name = Names.statefulSet(world.key().name(), zone);
-        return world.statefulSets().stream()
+    private static Optional<StatefulSet> existing(Observation observation, String zone) {
+        String name = Names.statefulSet(observation.key().name(), zone);
+        return observation.statefulSets().stream()
                 .filter(set -> set.getMetadata().getName().equals(name))
                 .findFirst();
     }
@@ -107,30 +115,35 @@ final class ObjectPlan {
      * Derives the budget from the ring's least fault-tolerant partition, so that a spec change does not relax it before
      * the ring has changed. Uses the spec before the first ring.
      */
-    private static HasMetadata budget(Observation world) {
-        KvClusterSpec spec = world.spec();
+    private static HasMetadata budget(Observation observation) {
+        KvClusterSpec spec = observation.spec();
         // During a scale-down, the pods that still hold data outnumber those of the spec.
         int pods = Math.max(
-                world.shape().pods().size(),
-                world.statefulSets().stream()
+                observation.layout().pods().size(),
+                observation.statefulSets().stream()
                         .mapToInt(set -> set.getSpec().getReplicas())
                         .sum());
-        if (!Claims.deleted(world).isEmpty()) {
-            return NodeDisruptionBudget.desired(world.cluster(), pods, 0); // an eviction could destroy a replica
+        if (!Pvcs.deleted(observation).isEmpty()) {
+            return NodeDisruptionBudget.desired(observation.cluster(), pods, 0); // an eviction could destroy a replica
         }
-        int spare = world.ring()
-                .map(ObjectPlan::spare)
-                .orElseGet(() ->
-                        NodeDisruptionBudget.spare(spec.replicationFactor(), spec.readQuorum(), spec.writeQuorum()));
-        return NodeDisruptionBudget.desired(world.cluster(), pods, spare);
+        int spare = observation
+                .ring()
+                .map(ObjectPlan::tolerableDisruptions)
+                .orElseGet(() -> NodeDisruptionBudget.tolerableDisruptions(
+                        spec.replicationFactor(), spec.readQuorum(), spec.writeQuorum()));
+        return NodeDisruptionBudget.desired(observation.cluster(), pods, spare);
     }
 
-    private static int spare(Ring ring) {
+    private static int tolerableDisruptions(Ring ring) {
         int least = Integer.MAX_VALUE;
         for (int p = 0; p < ring.partitions(); p++) {
-            least = Math.min(least, NodeDisruptionBudget.spare(ring.replicas(p).size(), ring.read(p), ring.write(p)));
             least = Math.min(
-                    least, NodeDisruptionBudget.spare(ring.target(p).size(), ring.targetRead(p), ring.targetWrite(p)));
+                    least,
+                    NodeDisruptionBudget.tolerableDisruptions(ring.replicas(p).size(), ring.read(p), ring.write(p)));
+            least = Math.min(
+                    least,
+                    NodeDisruptionBudget.tolerableDisruptions(
+                            ring.target(p).size(), ring.targetRead(p), ring.targetWrite(p)));
         }
         return least;
     }
@@ -140,28 +153,38 @@ final class ObjectPlan {
      * other changes are applied.
      */
     private static void statefulSet(
-            Observation world, String zone, int count, PodSettings podDefaults, List<Step> steps, List<Wait> waits) {
-        String name = Names.statefulSet(world.key().name(), zone);
-        Optional<StatefulSet> existing = existing(world, zone);
+            Observation observation,
+            String zone,
+            int count,
+            PodSettings podDefaults,
+            List<Step> steps,
+            List<Wait> waits) {
+        String name = Names.statefulSet(observation.key().name(), zone);
+        Optional<StatefulSet> existing = existing(observation, zone);
         if (existing.filter(set -> set.getMetadata().getDeletionTimestamp() != null)
                 .isPresent()) {
             return; // recreated after the deletion completes
         }
         // Pods outlive an orphan-deleted StatefulSet. Recreating it with fewer replicas would delete them.
-        int now = existing.map(set -> set.getSpec().getReplicas()).orElseGet(() -> there(world, name));
-        int most = startable(world, name, now, count, waits);
+        int now = existing.map(set -> set.getSpec().getReplicas()).orElseGet(() -> existingPodCount(observation, name));
+        int most = startableReplicas(observation, name, now, count, waits);
         if (existing.isEmpty() && most == 0) {
             return;
         }
-        boolean asWanted =
-                put(world.cluster(), existing, sealed(world, zone, most, podDefaults, existing), now, steps, waits);
+        boolean asWanted = createOrUpdate(
+                observation.cluster(),
+                existing,
+                desiredStatefulSet(observation, zone, most, podDefaults, existing),
+                now,
+                steps,
+                waits);
         if (existing.isEmpty() || !asWanted) {
             return;
         }
         if (now > count) {
-            shrink(world, zone, count, podDefaults, existing.get(), steps, waits);
+            shrink(observation, zone, count, podDefaults, existing.get(), steps, waits);
         } else if (now == count) {
-            Claims.outgrown(world, existing.get())
+            Pvcs.undersizedTemplate(observation, existing.get())
                     .ifPresent(size -> steps.add(new Step.RecreateStatefulSet(
                             name,
                             existing.get().getMetadata().getUid(),
@@ -171,18 +194,18 @@ final class ObjectPlan {
         }
     }
 
-    private static int there(Observation world, String set) {
-        return world.pods().values().stream()
-                .filter(pod -> !pod.isLeaving() && Names.isPodOf(pod.name(), set))
-                .mapToInt(pod -> Shape.ordinal(pod.name()) + 1)
+    private static int existingPodCount(Observation observation, String set) {
+        return observation.pods().values().stream()
+                .filter(pod -> !pod.isTerminating() && Names.isPodOf(pod.name(), set))
+                .mapToInt(pod -> PodLayout.ordinal(pod.name()) + 1)
                 .max()
                 .orElse(0);
     }
 
     /** Returns the replica count, capped at the first new pod whose PVC is quarantined. */
-    private static int startable(Observation world, String set, int now, int count, List<Wait> waits) {
+    private static int startableReplicas(Observation observation, String set, int now, int count, List<Wait> waits) {
         for (int ordinal = now; ordinal < count; ordinal++) {
-            Optional<Wait> setAside = Claims.setAside(world, Names.pod(set, ordinal));
+            Optional<Wait> setAside = Pvcs.quarantineWait(observation, Names.pod(set, ordinal));
             if (setAside.isPresent()) {
                 waits.add(setAside.get());
                 return ordinal;
@@ -192,7 +215,7 @@ final class ObjectPlan {
     }
 
     private static void shrink(
-            Observation world,
+            Observation observation,
             String zone,
             int count,
             PodSettings podDefaults,
@@ -200,13 +223,13 @@ final class ObjectPlan {
             List<Step> steps,
             List<Wait> waits) {
         int now = set.getSpec().getReplicas();
-        switch (PodRemoval.of(world, set.getMetadata().getName(), now, count)) {
-            case PodRemoval.Held(Wait reason) -> waits.add(reason);
-            case PodRemoval.FirstMark(List<RingMoves.Mark> marks) ->
+        switch (PodRemoval.of(observation, set.getMetadata().getName(), now, count)) {
+            case PodRemoval.Blocked(Wait reason) -> waits.add(reason);
+            case PodRemoval.MarkDrainedFirst(List<RingMoves.DrainMark> marks) ->
                 marks.forEach(mark -> steps.add(new Step.MarkDrained(mark.claim(), mark.uid(), mark.storeId())));
             case PodRemoval.Allowed() ->
                 steps.add(new Step.ShrinkStatefulSet(
-                        sealed(world, zone, count, podDefaults, Optional.of(set)), now, count));
+                        desiredStatefulSet(observation, zone, count, podDefaults, Optional.of(set)), now, count));
         }
     }
 
@@ -214,15 +237,19 @@ final class ObjectPlan {
      * Returns the desired StatefulSet with the observed resourceVersion as a precondition. A replica count based on a
      * stale version could delete pods.
      */
-    private static StatefulSet sealed(
-            Observation world, String zone, int count, PodSettings podDefaults, Optional<StatefulSet> existing) {
+    private static StatefulSet desiredStatefulSet(
+            Observation observation, String zone, int count, PodSettings podDefaults, Optional<StatefulSet> existing) {
         PodSettings settings = StatefulSetSettings.of(
-                world, podDefaults, zone, Names.statefulSet(world.key().name(), zone), existing);
-        StatefulSet desired = NodeStatefulSet.desired(world.cluster(), world.spec(), zone, count, settings);
+                observation,
+                podDefaults,
+                zone,
+                Names.statefulSet(observation.key().name(), zone),
+                existing);
+        StatefulSet desired = NodeStatefulSet.desired(observation.cluster(), observation.spec(), zone, count, settings);
         // The PVC template is immutable, so exclude it from the hash. PVCs are resized individually.
         List<PersistentVolumeClaim> claims = existing.orElse(desired).getSpec().getVolumeClaimTemplates();
         desired.getSpec().setVolumeClaimTemplates(List.of());
-        StatefulSet sealed = Difference.sealed(desired);
+        StatefulSet sealed = ObjectDiff.withHash(desired);
         sealed.getSpec().setVolumeClaimTemplates(claims);
         existing.map(set -> set.getMetadata().getResourceVersion()).ifPresent(sealed.getMetadata()::setResourceVersion);
         return sealed;
@@ -232,7 +259,7 @@ final class ObjectPlan {
      * Returns whether the object already matches. Otherwise plans to create or update it, or adds a wait if it has
      * another owner.
      */
-    private static boolean put(
+    private static boolean createOrUpdate(
             KvCluster cluster,
             Optional<? extends HasMetadata> existing,
             HasMetadata sealed,
@@ -244,10 +271,10 @@ final class ObjectPlan {
             return false;
         }
         if (!Owner.isOurs(cluster, existing.get())) {
-            waits.add(NameTaken.by(cluster, existing.get()));
+            waits.add(NameConflict.waitFor(cluster, existing.get()));
             return false;
         }
-        Optional<String> difference = Difference.of(sealed, existing.get());
+        Optional<String> difference = ObjectDiff.of(sealed, existing.get());
         difference.ifPresent(path -> {
             sealed.getMetadata().setUid(existing.get().getMetadata().getUid());
             steps.add(new Step.Apply(sealed, path));

@@ -13,11 +13,11 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.KvCluster;
-import io.kvcluster.operator.observation.Shape;
+import io.kvcluster.operator.observation.PodLayout;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.resources.Difference;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
+import io.kvcluster.operator.resources.ObjectDiff;
 import io.kvcluster.operator.resources.Owner;
 import java.net.HttpURLConnection;
 import java.util.List;
@@ -33,14 +33,14 @@ final class ObjectWriter {
      * A resourceVersion that none of these objects has, so an apply with it either creates the object or conflicts. A
      * plain create would own its fields permanently, and later applies could not remove them.
      */
-    private static final String NOT_THERE = "1";
+    private static final String CREATE_ONLY_VERSION = "1";
     /** A separate field manager for labels, so that applying only labels does not remove other applied fields. */
-    private static final String LABELLER = Labels.MANAGER + "-labels";
+    private static final String LABEL_FIELD_MANAGER = Labels.MANAGER + "-labels";
 
     private final KubernetesClient client;
-    private final Decisions decisions;
+    private final DecisionRecorder decisions;
 
-    ObjectWriter(KubernetesClient client, Decisions decisions) {
+    ObjectWriter(KubernetesClient client, DecisionRecorder decisions) {
         this.client = client;
         this.decisions = decisions;
     }
@@ -52,12 +52,12 @@ final class ObjectWriter {
             return List.of(claim.get());
         }
         HasMetadata first = Serialization.clone(desired);
-        first.getMetadata().setResourceVersion(NOT_THERE);
+        first.getMetadata().setResourceVersion(CREATE_ONLY_VERSION);
         try {
             write(cluster, first);
             return List.of();
         } catch (KubernetesClientException e) {
-            return taken(cluster, desired, e);
+            return handleCreateFailure(cluster, desired, e);
         }
     }
 
@@ -83,18 +83,18 @@ final class ObjectWriter {
             client.resource(skeleton).create();
             return List.of();
         } catch (KubernetesClientException e) {
-            return taken(cluster, skeleton, e);
+            return handleCreateFailure(cluster, skeleton, e);
         }
     }
 
     private void write(KvCluster cluster, HasMetadata desired) {
         HasMetadata answer = serverSideApply(desired);
-        Difference.byAdmission(desired, answer).ifPresent(path -> {
-            HasMetadata marked = Difference.admitted(desired, answer);
+        ObjectDiff.byAdmission(desired, answer).ifPresent(path -> {
+            HasMetadata marked = ObjectDiff.withAdmissionMark(desired, answer);
             marked.getMetadata().setUid(answer.getMetadata().getUid());
             marked.getMetadata().setResourceVersion(answer.getMetadata().getResourceVersion());
             serverSideApply(marked);
-            decisions.admitted(cluster, desired, path);
+            decisions.changedByAdmission(cluster, desired, path);
         });
     }
 
@@ -110,7 +110,7 @@ final class ObjectWriter {
      *
      * @throws KubernetesClientException the original exception in all other cases, for example if the cache was stale
      */
-    private List<Wait> taken(KvCluster cluster, HasMetadata desired, KubernetesClientException e) {
+    private List<Wait> handleCreateFailure(KvCluster cluster, HasMetadata desired, KubernetesClientException e) {
         if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
             throw e;
         }
@@ -126,11 +126,11 @@ final class ObjectWriter {
             throw e;
         }
         if (!Owner.isOurs(cluster, found.get())) {
-            return List.of(NameTaken.by(cluster, found.get()));
+            return List.of(NameConflict.waitFor(cluster, found.get()));
         }
         if (!isLabelled(cluster, found.get())) {
             label(found.get(), desired.getMetadata().getLabels());
-            decisions.labelled(cluster, found.get());
+            decisions.labelsRestored(cluster, found.get());
         }
         throw e;
     }
@@ -164,7 +164,7 @@ final class ObjectWriter {
                         .withLabels(labels)
                         .build());
         client.resource(Serialization.unmarshal(Serialization.asJson(alone), found.getClass()))
-                .fieldManager(LABELLER)
+                .fieldManager(LABEL_FIELD_MANAGER)
                 .forceConflicts()
                 .serverSideApply();
     }
@@ -184,10 +184,10 @@ final class ObjectWriter {
                 .stream()
                 .filter(claim -> Names.isPodOf(claim.getMetadata().getName(), Names.claim(name)))
                 .filter(claim -> {
-                    int ordinal = Shape.ordinal(claim.getMetadata().getName());
+                    int ordinal = PodLayout.ordinal(claim.getMetadata().getName());
                     return ordinal >= running && ordinal < set.getSpec().getReplicas();
                 })
                 .findFirst()
-                .map(claim -> NameTaken.by(cluster, claim));
+                .map(claim -> NameConflict.waitFor(cluster, claim));
     }
 }

@@ -19,13 +19,13 @@ record Plan(List<Step> steps, List<Wait> waits, MoveProgress progress) {
     }
 
     /** Returns whether all steps can be retried at the slow interval if the API server rejects them. */
-    boolean isPatient() {
-        return !steps.isEmpty() && steps.stream().allMatch(Step::isPatient);
+    boolean allowsSlowRetry() {
+        return !steps.isEmpty() && steps.stream().allMatch(Step::allowsSlowRetry);
     }
 
     boolean isSettled() {
         return steps.isEmpty()
-                && waits.stream().allMatch(Wait::holdsNothingUp)
-                && !(progress instanceof MoveProgress.UnderWay);
+                && waits.stream().allMatch(Wait::isNonBlocking)
+                && !(progress instanceof MoveProgress.InProgress);
     }
 }

@@ -8,7 +8,7 @@ import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.rollout.Rollout;
-import io.kvcluster.operator.volumes.Claims;
+import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.operator.volumes.Reclaim;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,65 +24,66 @@ final class Planner {
         this.podDefaults = podDefaults;
     }
 
-    Plan plan(Observation world) {
-        if (world.spec().paused()) {
+    Plan plan(Observation observation) {
+        if (observation.spec().paused()) {
             return new Plan(List.of(), List.of(paused()), new MoveProgress.Unknown());
         }
         List<Step> steps = new ArrayList<>();
         List<Wait> waits = new ArrayList<>();
-        recordSpec(world, steps);
-        Optional<Wait> quarantine = Claims.quarantined(world);
+        recordSpec(observation, steps);
+        Optional<Wait> quarantine = Pvcs.quarantined(observation);
         quarantine.ifPresent(waits::add);
-        PodProblems.plan(world, waits);
-        ObjectPlan.plan(world, podDefaults, quarantine.isEmpty(), steps, waits);
-        Claims.unprotected(world)
+        PodProblems.plan(observation, waits);
+        ObjectPlan.plan(observation, podDefaults, quarantine.isEmpty(), steps, waits);
+        Pvcs.unprotected(observation)
                 .forEach(claim -> steps.add(new Step.ProtectClaim(claim.claim(), claim.annotations())));
-        if (world.spec().stopped()) {
+        if (observation.spec().stopped()) {
             waits.add(stopped());
-            growing(world, steps, waits);
+            planVolumeResize(observation, steps, waits);
             return new Plan(steps, waits, new MoveProgress.Unknown());
         }
-        MoveProgress progress = quarantine.isEmpty() ? RingPlan.plan(world, steps, waits) : new MoveProgress.Unknown();
-        HeldChanges.plan(world, waits);
-        WrongZones.plan(world, waits);
-        waits.addAll(Claims.deleted(world));
-        LostStores.plan(world, waits);
-        ClockSkew.plan(world, waits);
-        Claims.unlabelled(world).forEach(claim -> steps.add(new Step.LabelClaim(claim.claim(), claim.clusterId())));
-        Claims.unneeded(world).ifPresent(claim -> steps.add(new Step.DeleteClaim(claim.claim(), claim.uid())));
-        Claims.toQuarantine(world)
-                .ifPresent(claim ->
-                        steps.add(new Step.QuarantineClaim(claim.claim(), claim.uid(), Reclaim.stamp(world.now()))));
-        growing(world, steps, waits);
-        disruptive(world, steps, waits);
+        MoveProgress progress =
+                quarantine.isEmpty() ? RingPlan.plan(observation, steps, waits) : new MoveProgress.Unknown();
+        BlockedSpecChanges.plan(observation, waits);
+        WrongZones.plan(observation, waits);
+        waits.addAll(Pvcs.deleted(observation));
+        LostStores.plan(observation, waits);
+        ClockSkew.plan(observation, waits);
+        Pvcs.unlabelled(observation).forEach(claim -> steps.add(new Step.LabelClaim(claim.claim(), claim.clusterId())));
+        Pvcs.toDelete(observation).ifPresent(claim -> steps.add(new Step.DeleteClaim(claim.claim(), claim.uid())));
+        Pvcs.toQuarantine(observation)
+                .ifPresent(claim -> steps.add(new Step.QuarantineClaim(
+                        claim.claim(), claim.uid(), Reclaim.quarantineTime(observation.now()))));
+        planVolumeResize(observation, steps, waits);
+        planRestart(observation, steps, waits);
         return new Plan(steps, waits, progress);
     }
 
-    private static void growing(Observation world, List<Step> steps, List<Wait> waits) {
-        Claims.tooSmall(world)
+    private static void planVolumeResize(Observation observation, List<Step> steps, List<Wait> waits) {
+        Pvcs.tooSmall(observation)
                 .forEach(claim -> steps.add(new Step.GrowVolume(claim.claim(), claim.uid(), claim.from(), claim.to())));
-        waits.addAll(Claims.notResized(world));
+        waits.addAll(Pvcs.notResized(observation));
     }
 
     /**
      * Plans at most one pod restart. A failed volume resize does not block it, so a broken pod template can still be
      * fixed.
      */
-    private static void disruptive(Observation world, List<Step> steps, List<Wait> waits) {
-        switch (Rollout.next(world)) {
+    private static void planRestart(Observation observation, List<Step> steps, List<Wait> waits) {
+        switch (Rollout.next(observation)) {
             case Rollout.UpToDate() -> {}
-            case Rollout.Held(Wait reason) -> waits.add(reason);
+            case Rollout.Blocked(Wait reason) -> waits.add(reason);
             case Rollout.Restart(String pod, String uid, String reason, boolean serves) ->
                 steps.add(new Step.RestartPod(pod, uid, reason, serves));
         }
     }
 
-    private static void recordSpec(Observation world, List<Step> steps) {
-        if (!world.effectiveSpec().problems().isEmpty()) {
+    private static void recordSpec(Observation observation, List<Step> steps) {
+        if (!observation.effectiveSpec().problems().isEmpty()) {
             return;
         }
-        String json = Serialization.asJson(world.spec());
-        Map<String, String> annotations = world.cluster().getMetadata().getAnnotations();
+        String json = Serialization.asJson(observation.spec());
+        Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
         if (annotations == null || !json.equals(annotations.get(Labels.LAST_VALID_SPEC))) {
             steps.add(new Step.RecordSpec(json));
         }

@@ -27,11 +27,11 @@ import java.util.stream.Stream;
  * states. Each wait includes the reason from Kubernetes and names the spec field to correct.
  */
 final class PodProblems {
-    private static final Set<String> OF_IMAGES =
+    private static final Set<String> IMAGE_PULL_REASONS =
             Set.of("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "ImageInspectError");
-    private static final Set<String> OF_CONTAINERS =
+    private static final Set<String> CONTAINER_START_REASONS =
             Set.of("CreateContainerConfigError", "CreateContainerError", "RunContainerError");
-    private static final int MOST_TEXT = 400;
+    private static final int MAX_MESSAGE_LENGTH = 400;
 
     private PodProblems() {}
 
@@ -49,17 +49,18 @@ final class PodProblems {
         }
     }
 
-    static void plan(Observation world, List<Wait> waits) {
-        new TreeMap<>(world.surroundings().refusals())
+    static void plan(Observation observation, List<Wait> waits) {
+        new TreeMap<>(observation.environment().podCreationErrors())
                 .forEach((set, why) -> waits.add(new Wait(
                         Check.PODS_NOT_MADE,
                         "StatefulSet/" + set,
-                        "failed to create pods of StatefulSet/" + set + ": " + shortened(why),
-                        remedyOfRefusal(why))));
+                        "failed to create pods of StatefulSet/" + set + ": " + truncate(why),
+                        creationRemedy(why))));
         Map<PodProblem, List<String>> pods = new LinkedHashMap<>();
         Map<PodProblem, String> details = new HashMap<>();
-        for (String name : world.shape().pods()) {
-            world.pod(name)
+        for (String name : observation.layout().pods()) {
+            observation
+                    .pod(name)
                     .filter(pod -> !pod.isReady() && pod.pod().getMetadata().getDeletionTimestamp() == null)
                     .flatMap(PodProblems::of)
                     .ifPresent(problem -> {
@@ -76,7 +77,7 @@ final class PodProblems {
                 problem.remedy())));
     }
 
-    private static String remedyOfRefusal(String why) {
+    private static String creationRemedy(String why) {
         return why.contains("quota")
                 ? "raise the ResourceQuota, or reduce spec.resources or spec.replicas; a quota on limits requires spec.resources.limits"
                 : "correct spec.resources, spec.podTemplate or the namespace policy, as the message indicates";
@@ -98,26 +99,26 @@ final class PodProblems {
         String reason = waiting.map(ContainerStateWaiting::getReason).orElse("");
         String message = waiting.map(ContainerStateWaiting::getMessage).orElse("");
         boolean own = Names.CONTAINER.equals(container.getName());
-        if (OF_IMAGES.contains(reason)) {
+        if (IMAGE_PULL_REASONS.contains(reason)) {
             String field = own ? "spec.image" : "spec.podTemplate.spec.containers[" + container.getName() + "].image";
             return Optional.of(new PodProblem(
                     Check.IMAGE_NOT_PULLED,
                     "failed to pull image " + container.getImage() + " (" + reason + ")",
-                    message.isEmpty() ? "" : ": " + shortened(message),
+                    message.isEmpty() ? "" : ": " + truncate(message),
                     "correct " + field
                             + ", or make sure that the image exists and the pod has credentials to pull it"));
         }
-        if (OF_CONTAINERS.contains(reason)) {
+        if (CONTAINER_START_REASONS.contains(reason)) {
             return Optional.of(new PodProblem(
                     Check.POD_NOT_STARTED,
-                    "failed to start container " + container.getName() + " (" + reason + "): " + shortened(message),
+                    "failed to start container " + container.getName() + " (" + reason + "): " + truncate(message),
                     "correct spec.podTemplate, or create the object that it refers to"));
         }
-        return ended(container).map(end -> ended(pod, container, end));
+        return lastFailure(container).map(end -> terminationProblem(pod, container, end));
     }
 
     /** Returns the container's latest failed termination, from its current or previous state. */
-    private static Optional<ContainerStateTerminated> ended(ContainerStatus container) {
+    private static Optional<ContainerStateTerminated> lastFailure(ContainerStatus container) {
         return Stream.of(container.getState(), container.getLastState())
                 .filter(Objects::nonNull)
                 .map(ContainerState::getTerminated)
@@ -125,7 +126,7 @@ final class PodProblems {
                 .findFirst();
     }
 
-    private static PodProblem ended(PodView pod, ContainerStatus container, ContainerStateTerminated end) {
+    private static PodProblem terminationProblem(PodView pod, ContainerStatus container, ContainerStateTerminated end) {
         if ("OOMKilled".equals(end.getReason())) {
             return new PodProblem(
                     Check.POD_OUT_OF_MEMORY,
@@ -137,7 +138,7 @@ final class PodProblems {
         return new PodProblem(
                 Check.POD_ENDS,
                 "container " + container.getName() + " exited with code " + end.getExitCode()
-                        + (last.isEmpty() ? "" : ", last output: " + shortened(lastLine(last))),
+                        + (last.isEmpty() ? "" : ", last output: " + truncate(lastLine(last))),
                 "fix the reported error; for the full log, run kubectl logs " + pod.name() + " --previous");
     }
 
@@ -162,10 +163,10 @@ final class PodProblems {
                 .findFirst()
                 .map(PodCondition::getMessage)
                 .map(why -> new PodProblem(
-                        Check.POD_NOT_SCHEDULED, "cannot be scheduled: " + shortened(why), remedyOfNoPlace(why)));
+                        Check.POD_NOT_SCHEDULED, "cannot be scheduled: " + truncate(why), schedulingRemedy(why)));
     }
 
-    private static String remedyOfNoPlace(String why) {
+    private static String schedulingRemedy(String why) {
         if (why.contains("unbound") || why.contains("persistentvolumeclaim")) {
             return "check that spec.storage.storageClassName names a StorageClass that can provision volumes; see kubectl describe pvc";
         }
@@ -181,7 +182,7 @@ final class PodProblems {
         return text.lines().reduce((_, next) -> next).orElse("");
     }
 
-    private static String shortened(String text) {
-        return text.length() <= MOST_TEXT ? text : text.substring(0, MOST_TEXT) + "…";
+    private static String truncate(String text) {
+        return text.length() <= MAX_MESSAGE_LENGTH ? text : text.substring(0, MAX_MESSAGE_LENGTH) + "…";
     }
 }

@@ -28,7 +28,7 @@ final class Privileges {
     }
 
     /** Returns one validation error for each privilege that is not allowed. */
-    List<String> refused(KvClusterSpec spec, ResourceReader there) {
+    List<String> violations(KvClusterSpec spec, ResourceReader resources) {
         if (allowed) {
             return List.of();
         }
@@ -37,10 +37,11 @@ final class Privileges {
             return List.of();
         }
         Set<String> had = new HashSet<>();
-        there.all(StatefulSet.class)
+        resources
+                .all(StatefulSet.class)
                 .forEach(set ->
                         had.addAll(PodPrivileges.of(set.getSpec().getTemplate().getSpec())));
-        there.all(Pod.class).stream()
+        resources.all(Pod.class).stream()
                 .flatMap(pod -> Optional.ofNullable(pod.getSpec()).stream())
                 .forEach(pod -> had.addAll(PodPrivileges.of(pod)));
         return asked.stream()
@@ -51,7 +52,7 @@ final class Privileges {
     }
 
     /** Warns about existing privileges that would be rejected in a new cluster. */
-    Optional<Wait> kept(KvClusterSpec spec) {
+    Optional<Wait> retainedWarning(KvClusterSpec spec) {
         Set<String> has = allowed ? Set.of() : PodPrivileges.of(spec);
         return has.isEmpty()
                 ? Optional.empty()

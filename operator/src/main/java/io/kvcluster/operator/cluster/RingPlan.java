@@ -1,9 +1,9 @@
 package io.kvcluster.operator.cluster;
 
 import io.kvcluster.crd.KvClusterSpec;
-import io.kvcluster.operator.moves.LedByOne;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.moves.ReplacedStores;
+import io.kvcluster.operator.moves.SingleLeaderMode;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
 import io.kvcluster.operator.nodeadmin.Publication;
@@ -15,7 +15,7 @@ import io.kvcluster.operator.observation.RingRecord;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Names;
-import io.kvcluster.operator.volumes.Claims;
+import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.EpochRule;
 import io.kvcluster.ring.Ring;
@@ -38,62 +38,62 @@ import java.util.TreeSet;
  * <p>Invariant: no new ring history starts while any PVC or member carries the cluster ID of an existing one.
  */
 final class RingPlan {
-    private final Observation world;
+    private final Observation observation;
     private final List<Step> steps;
     private final List<Wait> waits;
     private MoveProgress progress = new MoveProgress.Unknown();
 
-    private RingPlan(Observation world, List<Step> steps, List<Wait> waits) {
-        this.world = world;
+    private RingPlan(Observation observation, List<Step> steps, List<Wait> waits) {
+        this.observation = observation;
         this.steps = steps;
         this.waits = waits;
     }
 
-    static MoveProgress plan(Observation world, List<Step> steps, List<Wait> waits) {
-        RingPlan plan = new RingPlan(world, steps, waits);
+    static MoveProgress plan(Observation observation, List<Step> steps, List<Wait> waits) {
+        RingPlan plan = new RingPlan(observation, steps, waits);
         plan.plan();
         return plan.progress;
     }
 
     private void plan() {
-        Set<String> histories = histories();
+        Set<String> histories = clusterIds();
         if (histories.size() > 1) {
-            hold(
+            addWait(
                     Check.CONFLICTING_HISTORIES,
-                    "KvCluster/" + world.key().name(),
+                    "KvCluster/" + observation.key().name(),
                     "the PVCs and members carry different cluster IDs: " + String.join(", ", histories),
                     "decide which cluster ID is correct, and remove the PVCs of the other clusters");
             return;
         }
-        switch (world.record()) {
-            case RingRecord.Written(Ring ring) -> written(ring);
-            case RingRecord.Unreadable(String why) -> lost(histories, Optional.of(why));
-            case RingRecord.None() -> lost(histories, Optional.empty());
+        switch (observation.record()) {
+            case RingRecord.Written(Ring ring) -> planExistingRing(ring);
+            case RingRecord.Unreadable(String why) -> planMissingRing(histories, Optional.of(why));
+            case RingRecord.None() -> planMissingRing(histories, Optional.empty());
         }
     }
 
-    private Set<String> histories() {
+    private Set<String> clusterIds() {
         Set<String> ids = new TreeSet<>();
-        world.claims().forEach(claim -> {
-            String id = Claims.clusterId(claim);
+        observation.claims().forEach(claim -> {
+            String id = Pvcs.clusterId(claim);
             if (id != null) {
                 ids.add(id);
             }
         });
         reports().forEach(report -> ids.add(report.clusterId()));
-        world.ring().ifPresent(ring -> ids.add(ring.clusterId()));
+        observation.ring().ifPresent(ring -> ids.add(ring.clusterId()));
         ids.remove("");
         return ids;
     }
 
-    private void written(Ring ring) {
-        if (world.memberRing().isPresent()) {
-            restore(world.memberRing().get(), Optional.of(ring));
+    private void planExistingRing(Ring ring) {
+        if (observation.memberRing().isPresent()) {
+            restore(observation.memberRing().get(), Optional.of(ring));
             return;
         }
         for (NodeReport report : reports()) {
             if (report.ringEpoch() == ring.epoch() && !report.ringHash().equals(ring.hash())) {
-                hold(
+                addWait(
                         Check.RING_FORK,
                         "Pod/" + report.name(),
                         report.name() + " has a different ring for epoch " + ring.epoch() + " than the ConfigMap",
@@ -101,7 +101,7 @@ final class RingPlan {
                 return;
             }
             if (report.ringEpoch() > ring.epoch()) {
-                hold(
+                addWait(
                         Check.RING_NOT_FETCHED,
                         "Pod/" + report.name(),
                         report.name() + " has ring epoch " + report.ringEpoch() + ", but the ConfigMap has epoch "
@@ -111,27 +111,27 @@ final class RingPlan {
             }
         }
         boolean given = !push(ring);
-        progress = NextRing.plan(world, ring, given, steps, waits);
+        progress = NextRing.plan(observation, ring, given, steps, waits);
     }
 
-    private void lost(Set<String> histories, Optional<String> unreadable) {
-        if (world.memberRing().isPresent()) {
-            restore(world.memberRing().get(), Optional.empty());
+    private void planMissingRing(Set<String> histories, Optional<String> unreadable) {
+        if (observation.memberRing().isPresent()) {
+            restore(observation.memberRing().get(), Optional.empty());
         } else if (!histories.isEmpty()) {
-            hold(
+            addWait(
                     Check.RING_OF_EARLIER_CLUSTER,
-                    "KvCluster/" + world.key().name(),
+                    "KvCluster/" + observation.key().name(),
                     "the volumes belong to cluster ID " + String.join(", ", histories)
                             + ", but no member has reported that cluster's ring yet; the operator never creates a new ring over existing data",
                     "wait for the pods on those volumes to start; if they do not, check status.blockedBy and kubectl describe pod");
         } else if (unreadable.isPresent()) {
-            hold(
+            addWait(
                     Check.RING_UNREADABLE,
-                    "ConfigMap/" + Names.ringConfigMap(world.key().name()),
+                    "ConfigMap/" + Names.ringConfigMap(observation.key().name()),
                     "the ConfigMap holds no valid ring (" + unreadable.get() + ") and no member has one",
                     "restore the ConfigMap; or, if the cluster never had data, remove its key " + Names.RING_KEY);
         } else {
-            first();
+            planFirstRing();
         }
     }
 
@@ -139,29 +139,30 @@ final class RingPlan {
      * Restores the ring only if a majority of its members has reported, because a minority may have missed newer rings.
      */
     private void restore(Ring found, Optional<Ring> known) {
-        if (known.isPresent() && !(EpochRule.judge(known.get(), found) instanceof EpochRule.Accept)) {
-            hold(
+        if (known.isPresent() && !(EpochRule.evaluate(known.get(), found) instanceof EpochRule.Accept)) {
+            addWait(
                     Check.RING_FORK,
-                    "KvCluster/" + world.key().name(),
+                    "KvCluster/" + observation.key().name(),
                     "a member has ring epoch " + found.epoch() + ", which is not a successor of the ConfigMap's epoch "
-                            + known.get().epoch() + ": " + EpochRule.judge(known.get(), found),
+                            + known.get().epoch() + ": " + EpochRule.evaluate(known.get(), found),
                     "two operators may have written rings; stop one, and determine which ring the majority of members has");
             return;
         }
         // A store that is known to be lost never reports and cannot bring back a newer ring.
         List<Member> remaining = found.members().stream()
-                .filter(member -> !member.getDiskGone() && !ReplacedStores.isReplaceable(world, member))
+                .filter(member -> !member.getDiskGone() && !ReplacedStores.isReplaceable(observation, member))
                 .toList();
-        long told = remaining.stream()
-                .filter(member -> world.report(member)
+        long reported = remaining.stream()
+                .filter(member -> observation
+                        .report(member)
                         .filter(report -> report.clusterId().equals(found.clusterId()))
                         .isPresent())
                 .count();
-        if (2 * told <= remaining.size()) {
-            hold(
+        if (2 * reported <= remaining.size()) {
+            addWait(
                     Check.WAITING_FOR_MAJORITY,
-                    "KvCluster/" + world.key().name(),
-                    told + " of the " + remaining.size()
+                    "KvCluster/" + observation.key().name(),
+                    reported + " of the " + remaining.size()
                             + " last known members have reported their ring; restoring it requires a majority",
                     "start a majority of the members");
             return;
@@ -169,22 +170,22 @@ final class RingPlan {
         steps.add(new Step.RestoreRing(found));
     }
 
-    private void first() {
-        ClusterKey key = world.key();
+    private void planFirstRing() {
+        ClusterKey key = observation.key();
         List<NewMember> members = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         Map<String, String> podByStore = new HashMap<>();
-        for (String name : world.shape().pods()) {
-            Optional<PodView> pod = world.pod(name);
-            Optional<NodeReport> report =
-                    pod.flatMap(PodView::report).filter(told -> told.waitsForRing() && told.hasStore());
+        for (String name : observation.layout().pods()) {
+            Optional<PodView> pod = observation.pod(name);
+            Optional<NodeReport> report = pod.flatMap(PodView::report)
+                    .filter(nodeReport -> nodeReport.waitsForRing() && nodeReport.hasStore());
             if (report.isEmpty()) {
                 missing.add(name);
                 continue;
             }
             String twin = podByStore.put(report.get().storeId(), name);
             if (twin != null) {
-                hold(
+                addWait(
                         Check.DUPLICATE_STORE,
                         "Pod/" + name,
                         name + " and " + twin + " have the same store "
@@ -200,15 +201,15 @@ final class RingPlan {
                     pod.get().zone()));
         }
         if (!missing.isEmpty()) {
-            hold(
+            addWait(
                     Check.WAITING_FOR_MEMBERS,
                     "KvCluster/" + key.name(),
-                    missing.size() + " of " + world.shape().pods().size() + " pods have not reported their store yet: "
-                            + shortened(missing),
+                    missing.size() + " of " + observation.layout().pods().size()
+                            + " pods have not reported their store yet: " + shortened(missing),
                     "wait for the pods to start; if they do not, check kubectl describe pod");
             return;
         }
-        KvClusterSpec spec = world.spec();
+        KvClusterSpec spec = observation.spec();
         steps.add(new Step.WriteFirstRing(
                 members,
                 spec.replicationFactor(),
@@ -216,7 +217,7 @@ final class RingPlan {
                 spec.writeQuorum(),
                 spec.partitions(),
                 NextRing.firstDefaults(spec),
-                spec.ledByOne() && world.pods().values().stream().allMatch(LedByOne::isKnown)));
+                spec.ledByOne() && observation.pods().values().stream().allMatch(SingleLeaderMode::isSupportedBy)));
     }
 
     /**
@@ -227,9 +228,10 @@ final class RingPlan {
     private boolean push(Ring ring) {
         Map<String, String> hints = new HashMap<>();
         for (Member member : ring.members()) {
-            if (!world.hasLostStore(member)) {
-                world.pod(member.getName())
-                        .filter(pod -> !pod.isLeaving())
+            if (!observation.hasLostStore(member)) {
+                observation
+                        .pod(member.getName())
+                        .filter(pod -> !pod.isTerminating())
                         .flatMap(PodView::address)
                         .ifPresent(address -> hints.put(member.getStoreId(), address));
             }
@@ -238,17 +240,20 @@ final class RingPlan {
         List<NodeTarget> first = new ArrayList<>();
         List<NodeTarget> then = new ArrayList<>();
         for (Member member : ring.members()) {
-            Optional<PodView> pod = world.pod(member.getName());
+            Optional<PodView> pod = observation.pod(member.getName());
             if (!ring.isExcluded(member.getStoreId())
-                    && world.report(member).filter(NodeReport::takesRings).isPresent()
+                    && observation
+                            .report(member)
+                            .filter(NodeReport::acceptsRings)
+                            .isPresent()
                     && !pod.flatMap(PodView::state)
                             .flatMap(WatchState::acknowledged)
                             .map(known -> known.covers(publication))
                             .orElse(false)) {
-                pod.flatMap(PodView::target).ifPresent((gains(ring, member) ? first : then)::add);
+                pod.flatMap(PodView::target).ifPresent((gainsPartitions(ring, member) ? first : then)::add);
             }
         }
-        for (List<NodeTarget> targets : List.of(first, then, uninformed(ring))) {
+        for (List<NodeTarget> targets : List.of(first, then, unawareExcludedPods(ring))) {
             if (!targets.isEmpty()) {
                 steps.add(new Step.PushRing(publication, targets));
             }
@@ -260,8 +265,8 @@ final class RingPlan {
      * Returns pods with excluded stores that have not seen the latest forced recovery. They stop serving when they
      * receive the ring. No step waits for them.
      */
-    private List<NodeTarget> uninformed(Ring ring) {
-        return world.pods().values().stream()
+    private List<NodeTarget> unawareExcludedPods(Ring ring) {
+        return observation.pods().values().stream()
                 .filter(pod -> pod.ringEpoch() < ring.recoveryEpoch()
                         && pod.report()
                                 .filter(report -> report.isServing() && ring.isExcluded(report.storeId()))
@@ -271,18 +276,18 @@ final class RingPlan {
                 .toList();
     }
 
-    private static boolean gains(Ring ring, Member member) {
+    private static boolean gainsPartitions(Ring ring, Member member) {
         return ring.partitionsOf(member.getStoreId()).stream()
                 .anyMatch(partition -> ring.joins(partition, member.getStoreId()));
     }
 
     private Set<NodeReport> reports() {
         Set<NodeReport> reports = new HashSet<>();
-        world.pods().values().forEach(pod -> pod.report().ifPresent(reports::add));
+        observation.pods().values().forEach(pod -> pod.report().ifPresent(reports::add));
         return reports;
     }
 
-    private void hold(Check check, String object, String why, String remedy) {
+    private void addWait(Check check, String object, String why, String remedy) {
         waits.add(new Wait(check, object, why, remedy));
     }
 

@@ -6,7 +6,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.PodSettings;
-import io.kvcluster.operator.resources.ZoneTerm;
+import io.kvcluster.operator.resources.ZoneAffinity;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +19,8 @@ final class StatefulSetSettings {
     private StatefulSetSettings() {}
 
     static PodSettings of(
-            Observation world, PodSettings podDefaults, String zone, String set, Optional<StatefulSet> existing) {
-        List<PodView> pods = world.pods().values().stream()
+            Observation observation, PodSettings podDefaults, String zone, String set, Optional<StatefulSet> existing) {
+        List<PodView> pods = observation.pods().values().stream()
                 .filter(pod -> Names.isPodOf(pod.name(), set))
                 .toList();
         boolean keepsUser =
@@ -29,25 +29,33 @@ final class StatefulSetSettings {
                                 .isPresent()
                         && pods.stream().anyMatch(PodView::isReady);
         return podDefaults
-                .withUserIds(world.surroundings().givesUserIds() && !keepsUser)
-                .withPartitions(
-                        world.ring().map(Ring::partitions).orElse(world.spec().partitions()))
-                .holdingZone(zone.isEmpty() || isHeld(world, zone, existing) || canHold(world, zone, pods, existing));
+                .withUserIds(observation.environment().assignsUserIds() && !keepsUser)
+                .withPartitions(observation
+                        .ring()
+                        .map(Ring::partitions)
+                        .orElse(observation.spec().partitions()))
+                .withZonePinning(zone.isEmpty()
+                        || isPinnedToZone(observation, zone, existing)
+                        || canPinToZone(observation, zone, pods, existing));
     }
 
-    private static boolean isHeld(Observation world, String zone, Optional<StatefulSet> existing) {
-        Topology topology = world.spec().topology();
+    private static boolean isPinnedToZone(Observation observation, String zone, Optional<StatefulSet> existing) {
+        Topology topology = observation.spec().topology();
         return topology != null
-                && existing.filter(set ->
-                                ZoneTerm.isHeld(set.getSpec().getTemplate().getSpec(), topology.key(), zone))
+                && existing.filter(set -> ZoneAffinity.isPinned(
+                                set.getSpec().getTemplate().getSpec(), topology.key(), zone))
                         .isPresent();
     }
 
     /** Returns whether every pod's volume is in this zone. An unknown zone is accepted only for a new StatefulSet. */
-    private static boolean canHold(Observation world, String zone, List<PodView> pods, Optional<StatefulSet> existing) {
+    private static boolean canPinToZone(
+            Observation observation, String zone, List<PodView> pods, Optional<StatefulSet> existing) {
         return pods.stream()
-                .filter(pod -> !world.losesVolume(pod.name()))
-                .allMatch(pod ->
-                        world.surroundings().zone(pod.name()).map(zone::equals).orElse(existing.isEmpty()));
+                .filter(pod -> !observation.isPvcTerminating(pod.name()))
+                .allMatch(pod -> observation
+                        .environment()
+                        .zone(pod.name())
+                        .map(zone::equals)
+                        .orElse(existing.isEmpty()));
     }
 }

@@ -9,7 +9,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.PrimaryUpdateAndCacheUtils;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterStatus;
-import io.kvcluster.operator.definition.Definition;
+import io.kvcluster.operator.definition.CrdManager;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Wait;
 import java.util.List;
@@ -22,32 +22,32 @@ import java.util.Optional;
 final class StatusWriter {
     private static final int FIELD_NOT_DECLARED = 500;
 
-    private final Definition definition;
+    private final CrdManager definition;
 
-    StatusWriter(Definition definition) {
+    StatusWriter(CrdManager definition) {
         this.definition = definition;
     }
 
     /** Returns a warning if the installed CRD lacks fields that this release uses. */
-    Optional<Wait> older() {
-        List<String> lacking = definition.lacking();
+    Optional<Wait> outdatedCrdWarning() {
+        List<String> lacking = definition.missingFields();
         return lacking.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Wait(
                         Check.OLDER_DEFINITION,
-                        "CustomResourceDefinition/" + Definition.NAME,
+                        "CustomResourceDefinition/" + CrdManager.NAME,
                         "the installed CRD is older than the operator and lacks " + String.join(", ", lacking)
                                 + "; these fields are ignored and not shown",
-                        Definition.REMEDY));
+                        CrdManager.REMEDY));
     }
 
     /** Returns whether the cluster already has this status. */
-    boolean has(KvCluster cluster, KvClusterStatus status) {
+    boolean isCurrent(KvCluster cluster, KvClusterStatus status) {
         return definition.isSame(status, cluster.getStatus());
     }
 
     void write(KvCluster cluster, KvClusterStatus status, Context<KvCluster> context) {
-        if (has(cluster, status)) {
+        if (isCurrent(cluster, status)) {
             return;
         }
         KvCluster answer = new KvCluster();
@@ -64,7 +64,7 @@ final class StatusWriter {
                 .withFieldManager(context.getControllerConfiguration().fieldManager())
                 .withPatchType(PatchType.SERVER_SIDE_APPLY)
                 .build();
-        GenericKubernetesResource known = definition.known(answer);
+        GenericKubernetesResource known = definition.withDeclaredFields(answer);
         try {
             GenericKubernetesResource written =
                     context.getClient().resource(known).subresource("status").patch(how);

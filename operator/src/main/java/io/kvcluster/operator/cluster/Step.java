@@ -65,7 +65,7 @@ sealed interface Step {
     }
 
     /** Returns whether a rejected step can wait 10 s for its retry. */
-    default boolean isPatient() {
+    default boolean allowsSlowRetry() {
         return false;
     }
 
@@ -94,7 +94,7 @@ sealed interface Step {
         }
 
         @Override
-        public boolean isPatient() {
+        public boolean allowsSlowRetry() {
             return true;
         }
 
@@ -125,7 +125,7 @@ sealed interface Step {
 
     record CreateRingMap(ConfigMap skeleton) implements Step {
         @Override
-        public boolean isPatient() {
+        public boolean allowsSlowRetry() {
             return true;
         }
 
@@ -348,7 +348,7 @@ sealed interface Step {
         @Override
         public String describe() {
             return "push ring epoch " + publication.ring().epoch() + " and "
-                    + publication.hints().size() + " addresses to "
+                    + publication.addresses().size() + " addresses to "
                     + String.join(", ", targets.stream().map(NodeTarget::pod).toList());
         }
     }
@@ -362,7 +362,7 @@ sealed interface Step {
 
     record ProtectClaim(String claim, Map<String, String> annotations) implements Step {
         @Override
-        public boolean isPatient() {
+        public boolean allowsSlowRetry() {
             return true;
         }
 
@@ -374,7 +374,7 @@ sealed interface Step {
 
     record GrowVolume(String claim, String uid, String from, String to) implements Step {
         @Override
-        public boolean isPatient() {
+        public boolean allowsSlowRetry() {
             return true;
         }
 

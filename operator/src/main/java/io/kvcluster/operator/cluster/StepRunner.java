@@ -50,17 +50,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class StepRunner {
     /** An observation from uncached reads, and its plan. */
-    record Recheck(Observation world, Plan plan) {}
+    record Recheck(Observation observation, Plan plan) {}
 
     private static final int TOO_MANY_REQUESTS = 429;
 
     private final KubernetesClient client;
     private final NodeAdmin nodes;
-    private final Decisions decisions;
+    private final DecisionRecorder decisions;
     private final ObjectWriter objects;
     private final Supplier<String> newClusterId;
 
-    StepRunner(KubernetesClient client, NodeAdmin nodes, Decisions decisions, Supplier<String> newClusterId) {
+    StepRunner(KubernetesClient client, NodeAdmin nodes, DecisionRecorder decisions, Supplier<String> newClusterId) {
         this.client = client;
         this.nodes = nodes;
         this.decisions = decisions;
@@ -76,9 +76,9 @@ final class StepRunner {
                 failures.addAll(run(cluster, step, recheck));
             } catch (KubernetesClientException e) {
                 if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
-                    decisions.overtaken(cluster, step, e);
+                    decisions.stepConflicted(cluster, step, e);
                 } else {
-                    failures.add(refused(cluster, step, e));
+                    failures.add(failureWait(cluster, step, e));
                 }
             }
         }
@@ -87,22 +87,22 @@ final class StepRunner {
 
     private List<Wait> run(KvCluster cluster, Step step, Supplier<Recheck> recheck) {
         if (!step.needsRecheck()) {
-            return done(cluster, step, Optional.empty());
+            return applyAndRecord(cluster, step, Optional.empty());
         }
         Recheck fresh = recheck.get();
         Optional<Step> again =
                 fresh.plan().steps().stream().filter(step::isSameAs).findFirst();
         if (again.isEmpty()) {
-            decisions.reconsidered(cluster, step);
+            decisions.stepSkipped(cluster, step);
             return List.of();
         }
-        return done(cluster, again.get(), Optional.of(fresh.world()));
+        return applyAndRecord(cluster, again.get(), Optional.of(fresh.observation()));
     }
 
-    private List<Wait> done(KvCluster cluster, Step step, Optional<Observation> live) {
+    private List<Wait> applyAndRecord(KvCluster cluster, Step step, Optional<Observation> live) {
         List<Wait> failures = apply(cluster, step, live);
         if (failures.isEmpty()) {
-            decisions.done(cluster, step);
+            decisions.stepSucceeded(cluster, step);
         }
         return failures;
     }
@@ -194,7 +194,7 @@ final class StepRunner {
             return List.of();
         } catch (KubernetesClientException e) {
             // Kubernetes reports this with status 500 and no reason code.
-            if (words(e).contains("more than one PodDisruptionBudget")) {
+            if (errorMessage(e).contains("more than one PodDisruptionBudget")) {
                 return List.of(new Wait(
                         Check.EVICTION_REFUSED,
                         "Pod/" + restart.pod(),
@@ -210,7 +210,7 @@ final class StepRunner {
             return List.of(new Wait(
                     Check.EVICTION_REFUSED,
                     "Pod/" + restart.pod(),
-                    "a PodDisruptionBudget does not allow " + restart.pod() + " to restart now: " + words(e),
+                    "a PodDisruptionBudget does not allow " + restart.pod() + " to restart now: " + errorMessage(e),
                     "wait until enough pods are ready for every budget; kubectl get pdb lists the budgets"));
         }
     }
@@ -239,7 +239,7 @@ final class StepRunner {
     }
 
     private List<Wait> writeFirst(KvCluster cluster, Step.WriteFirstRing first, Observation live) {
-        RingChange.Result result = RingChange.first(new RingChange.First(
+        RingChange.Result result = RingChange.first(new RingChange.InitialRing(
                 cluster.getMetadata().getName(),
                 newClusterId.get(),
                 first.members(),
@@ -250,7 +250,7 @@ final class StepRunner {
                 first.defaults(),
                 first.singleLeader()));
         return switch (result) {
-            case RingChange.Made made -> {
+            case RingChange.Created made -> {
                 write(live, made.ring());
                 yield List.of();
             }
@@ -269,7 +269,8 @@ final class StepRunner {
                 .orElseThrow(() -> new KubernetesClientException(
                         "the ring ConfigMap does not exist yet", HttpURLConnection.HTTP_CONFLICT, null));
         ConfigMap next = RingConfigMap.withRing(read, RingJson.write(ring.table()));
-        ReplacedStores.times(live, ring).ifPresent(times -> RingConfigMap.annotate(next, Labels.GIVEN_UP, times));
+        ReplacedStores.replacementTimes(live, ring)
+                .ifPresent(times -> RingConfigMap.annotate(next, Labels.REPLACEMENT_TIMES, times));
         client.resource(next).update();
     }
 
@@ -390,9 +391,9 @@ final class StepRunner {
                         .build());
     }
 
-    private Wait refused(KvCluster cluster, Step step, KubernetesClientException e) {
-        decisions.failed(cluster, step, e);
-        String message = words(e);
+    private Wait failureWait(KvCluster cluster, Step step, KubernetesClientException e) {
+        decisions.stepFailed(cluster, step, e);
+        String message = errorMessage(e);
         if (step instanceof Step.GrowVolume grow) {
             return Wait.ofFailedStep(
                     step.name(),
@@ -409,7 +410,7 @@ final class StepRunner {
     }
 
     /** Returns the API server's status message, or the exception message if there is none. */
-    private static String words(KubernetesClientException e) {
+    private static String errorMessage(KubernetesClientException e) {
         return e.getStatus() != null && e.getStatus().getMessage() != null
                 ? e.getStatus().getMessage()
                 : String.valueOf(e.getMessage());

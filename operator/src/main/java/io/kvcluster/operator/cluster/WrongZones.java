@@ -8,8 +8,8 @@ import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
-import io.kvcluster.operator.resources.ZoneTerm;
-import io.kvcluster.operator.volumes.Claims;
+import io.kvcluster.operator.resources.ZoneAffinity;
+import io.kvcluster.operator.volumes.Pvcs;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -20,35 +20,36 @@ import java.util.TreeMap;
 final class WrongZones {
     private WrongZones() {}
 
-    static void plan(Observation world, List<Wait> waits) {
-        Topology topology = world.spec().topology();
+    static void plan(Observation observation, List<Wait> waits) {
+        Topology topology = observation.spec().topology();
         if (topology == null) {
             return;
         }
-        new TreeMap<>(world.pods())
-                .forEach((name, pod) -> world.surroundings()
+        new TreeMap<>(observation.pods())
+                .forEach((name, pod) -> observation
+                        .environment()
                         .zone(name)
-                        .filter(zone -> !pod.isLeaving() && !pod.zone().isEmpty() && !zone.equals(pod.zone()))
-                        .ifPresent(zone -> waits.add(told(pod, zone))));
-        world.statefulSets().stream()
-                .filter(set -> leadsPast(world, topology.key(), set))
-                .forEach(set -> waits.add(unknown(set)));
+                        .filter(zone -> !pod.isTerminating() && !pod.zone().isEmpty() && !zone.equals(pod.zone()))
+                        .ifPresent(zone -> waits.add(wrongZoneWarning(pod, zone))));
+        observation.statefulSets().stream()
+                .filter(set -> mayRunOutsideZone(observation, topology.key(), set))
+                .forEach(set -> waits.add(unknownZoneWarning(set)));
     }
 
     /**
      * Returns whether the StatefulSet, created by an earlier release, allows pods outside its zone while some pod's
      * actual zone is unknown.
      */
-    private static boolean leadsPast(Observation world, String key, StatefulSet set) {
+    private static boolean mayRunOutsideZone(Observation observation, String key, StatefulSet set) {
         String zone = set.getMetadata().getLabels().getOrDefault(Labels.ZONE, "");
         return !zone.isEmpty()
-                && !ZoneTerm.isHeld(set.getSpec().getTemplate().getSpec(), key, zone)
-                && world.pods().keySet().stream()
+                && !ZoneAffinity.isPinned(set.getSpec().getTemplate().getSpec(), key, zone)
+                && observation.pods().keySet().stream()
                         .anyMatch(pod -> Names.isPodOf(pod, set.getMetadata().getName())
-                                && world.surroundings().zone(pod).isEmpty());
+                                && observation.environment().zone(pod).isEmpty());
     }
 
-    private static Wait unknown(StatefulSet set) {
+    private static Wait unknownZoneWarning(StatefulSet set) {
         String name = set.getMetadata().getName();
         return new Wait(
                 Check.ZONE_UNKNOWN,
@@ -59,12 +60,13 @@ final class WrongZones {
                         + " --cascade=orphan; the pods keep running, and the operator recreates it with the zone in every affinity term");
     }
 
-    private static Wait told(PodView pod, String zone) {
+    private static Wait wrongZoneWarning(PodView pod, String zone) {
         return new Wait(
                 Check.WRONG_ZONE,
                 "Pod/" + pod.name(),
                 pod.name() + " runs in zone " + zone + ", but the ring places its replicas in zone " + pod.zone()
                         + ": an outage of " + zone + " may take down more replicas than the placement allows",
-                "its volume is also in the wrong zone, so replace the volume " + Claims.renewal(pod.name()));
+                "its volume is also in the wrong zone, so replace the volume "
+                        + Pvcs.volumeReplacementSteps(pod.name()));
     }
 }

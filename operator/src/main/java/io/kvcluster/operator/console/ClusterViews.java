@@ -6,8 +6,8 @@ import io.kvcluster.operator.console.Problem.Reason;
 import io.kvcluster.operator.console.Responses.Seen;
 import io.kvcluster.operator.moves.Forecast;
 import io.kvcluster.operator.nodeadmin.WatchState;
-import io.kvcluster.operator.observation.LastPasses;
-import io.kvcluster.operator.observation.LastPasses.LastPass;
+import io.kvcluster.operator.observation.LatestReconciliations;
+import io.kvcluster.operator.observation.LatestReconciliations.Reconciliation;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.proto.ring.Member;
@@ -35,14 +35,14 @@ public final class ClusterViews {
 
     static final int MOVES_SHOWN = 64;
 
-    private final LastPasses lastPasses;
+    private final LatestReconciliations lastPasses;
     private final Function<ClusterKey, Map<String, WatchState>> states;
     private final Supplier<OperatorRole> role;
     private final InstantSource clock;
 
     /** @param states returns the live node states of a cluster, by pod UID */
     public ClusterViews(
-            LastPasses lastPasses,
+            LatestReconciliations lastPasses,
             Function<ClusterKey, Map<String, WatchState>> states,
             Supplier<OperatorRole> role,
             InstantSource clock) {
@@ -53,18 +53,18 @@ public final class ClusterViews {
     }
 
     /** A cluster with the age of its observation. */
-    private record Found(ClusterKey key, LastPass lastPass, Seen seen) {
+    private record ObservedCluster(ClusterKey key, Reconciliation lastPass, Seen seen) {
         Ring ring() {
-            return lastPass.world()
+            return lastPass.observation()
                     .flatMap(Observation::ring)
                     .orElseThrow(() -> Problem.of(Reason.NO_RING, "cluster " + key + " has no ring yet")
-                            .refused());
+                            .toException());
         }
     }
 
     // --- endpoints; without a cluster name they use the only cluster
 
-    Answer clusters() {
+    ConsoleResponse clusters() {
         Predicate<String> watching = leading().watching();
         List<Responses.Summary> all = lastPasses.latest().entrySet().stream()
                 .sorted(Comparator.comparing(entry -> entry.getKey().toString()))
@@ -73,16 +73,16 @@ public final class ClusterViews {
                         entry.getValue(),
                         watching.test(entry.getKey().namespace()))))
                 .toList();
-        return Answer.json(new Responses.Clusters(all));
+        return ConsoleResponse.json(new Responses.Clusters(all));
     }
 
-    Answer cluster(Optional<ClusterKey> name) {
-        Found found = find(name, "");
+    ConsoleResponse cluster(Optional<ClusterKey> name) {
+        ObservedCluster found = find(name, "");
         Optional<KvClusterStatus> status = found.lastPass().status();
-        Optional<Observation> world = found.lastPass().world();
+        Optional<Observation> world = found.lastPass().observation();
         List<Responses.Move> moves =
                 world.flatMap(Observation::ring).map(ClusterViews::moves).orElse(List.of());
-        return Answer.json(new Responses.Cluster(
+        return ConsoleResponse.json(new Responses.Cluster(
                 found.seen(),
                 phase(found),
                 world.flatMap(Observation::ring).map(Ring::clusterId).orElse(null),
@@ -103,15 +103,15 @@ public final class ClusterViews {
                 members(found).map(NodeViews::all).orElse(List.of())));
     }
 
-    Answer nodes(Optional<ClusterKey> name) {
-        Found found = find(name, "/nodes");
-        return Answer.json(new Responses.Nodes(
+    ConsoleResponse nodes(Optional<ClusterKey> name) {
+        ObservedCluster found = find(name, "/nodes");
+        return ConsoleResponse.json(new Responses.Nodes(
                 found.seen(), members(found).map(NodeViews::all).orElse(List.of())));
     }
 
-    Answer mapping(Optional<ClusterKey> name, Query query) {
+    ConsoleResponse mapping(Optional<ClusterKey> name, Query query) {
         Query.Key key = query.key();
-        Found found = find(name, "/mapping");
+        ObservedCluster found = find(name, "/mapping");
         Ring ring = found.ring();
         NodeViews members = members(found).orElseThrow();
         int partition = ring.partitionOf(key.bytes());
@@ -119,11 +119,11 @@ public final class ClusterViews {
                 ? new Responses.MovingTo(
                         ring.move(partition).getPhase().name(),
                         ring.copyEpoch(partition),
-                        members.these(ring.target(partition)))
+                        members.forMembers(ring.target(partition)))
                 : null;
-        List<Responses.Node> replicas = members.these(ring.replicas(partition));
+        List<Responses.Node> replicas = members.forMembers(ring.replicas(partition));
         Optional<NodeViews.Leader> leader = members.leader(partition);
-        return Answer.json(new Responses.Mapping(
+        return ConsoleResponse.json(new Responses.Mapping(
                 found.seen(),
                 key.text(),
                 key.encoding().orElse(null),
@@ -136,21 +136,22 @@ public final class ClusterViews {
     }
 
     /** Returns the ring's canonical JSON, which its hash covers. Headers report the observation time and staleness. */
-    Answer ring(Optional<ClusterKey> name) {
-        Found found = find(name, "/ring");
+    ConsoleResponse ring(Optional<ClusterKey> name) {
+        ObservedCluster found = find(name, "/ring");
         byte[] text = RingJson.write(found.ring().table()).getBytes(StandardCharsets.UTF_8);
-        return Answer.text("application/json", text)
+        return ConsoleResponse.text("application/json", text)
                 .with("X-KV-Observed-At", found.seen().observedAt())
                 .with("X-KV-Stale", String.valueOf(found.seen().stale()));
     }
 
     /** Previews the partition moves of a spec change without starting it. */
-    Answer plan(Optional<ClusterKey> name, Query query) {
-        Found found = find(name, "/plan");
+    ConsoleResponse plan(Optional<ClusterKey> name, Query query) {
+        ObservedCluster found = find(name, "/plan");
         Ring ring = found.ring();
-        Forecast.Possible possible = PlanRequest.ask(found.lastPass().world().orElseThrow(), ring, query);
+        Forecast.Possible possible =
+                PlanRequest.preview(found.lastPass().observation().orElseThrow(), ring, query);
         MovePlan plan = possible.plan();
-        return Answer.json(new Responses.Plan(
+        return ConsoleResponse.json(new Responses.Plan(
                 found.seen(),
                 possible.goal(),
                 ring.partitions(),
@@ -171,7 +172,7 @@ public final class ClusterViews {
             case OperatorRole.Leading leading -> leading;
             case OperatorRole.Starting _ ->
                 throw Problem.of(Reason.STARTING, "the operator is starting and its caches have not synced yet")
-                        .refused();
+                        .toException();
             case OperatorRole.Standby(Optional<String> leader) ->
                 throw new Problem(
                                 Reason.STANDBY,
@@ -180,30 +181,30 @@ public final class ClusterViews {
                                                 .orElse("no leader is known yet"),
                                 leader.<Map<String, Object>>map(pod -> Map.of("leader", pod))
                                         .orElse(Map.of()))
-                        .refused();
+                        .toException();
         };
     }
 
-    private Found find(Optional<ClusterKey> name, String endpoint) {
+    private ObservedCluster find(Optional<ClusterKey> name, String endpoint) {
         Predicate<String> watching = leading().watching();
-        Map<ClusterKey, LastPass> all = lastPasses.latest();
-        ClusterKey key = name.orElseGet(() -> theOnlyOne(all, endpoint));
-        LastPass lastPass = all.get(key);
+        Map<ClusterKey, Reconciliation> all = lastPasses.latest();
+        ClusterKey key = name.orElseGet(() -> onlyCluster(all, endpoint));
+        Reconciliation lastPass = all.get(key);
         if (lastPass == null) {
             throw Problem.of(
                             Reason.CLUSTER_NOT_FOUND,
                             "cluster",
                             key.toString(),
                             "a KvCluster that this operator manages; see /clusters")
-                    .refused();
+                    .toException();
         }
         return found(key, lastPass, watching.test(key.namespace()));
     }
 
-    private static ClusterKey theOnlyOne(Map<ClusterKey, LastPass> all, String endpoint) {
+    private static ClusterKey onlyCluster(Map<ClusterKey, Reconciliation> all, String endpoint) {
         if (all.isEmpty()) {
             throw Problem.of(Reason.CLUSTER_NOT_FOUND, "there is no KvCluster yet")
-                    .refused();
+                    .toException();
         }
         if (all.size() > 1) {
             throw Problem.of(
@@ -212,12 +213,12 @@ public final class ClusterViews {
                             endpoint,
                             "/clusters/{namespace}/{cluster}" + endpoint
                                     + " when there is more than one KvCluster (now " + all.size() + ")")
-                    .refused();
+                    .toException();
         }
         return all.keySet().iterator().next();
     }
 
-    private Found found(ClusterKey key, LastPass lastPass, boolean watching) {
+    private ObservedCluster found(ClusterKey key, Reconciliation lastPass, boolean watching) {
         Duration age = Duration.between(lastPass.at(), clock.instant());
         String because = null;
         if (!watching) {
@@ -225,19 +226,21 @@ public final class ClusterViews {
         } else if (age.compareTo(STALE_AFTER) > 0) {
             because = "no reconciliation has succeeded for " + age.toSeconds() + " s";
         }
-        long epoch =
-                lastPass.world().flatMap(Observation::ring).map(Ring::epoch).orElse(0L);
+        long epoch = lastPass.observation()
+                .flatMap(Observation::ring)
+                .map(Ring::epoch)
+                .orElse(0L);
         Seen seen = new Seen(key.namespace(), key.name(), lastPass.at().toString(), because != null, because, epoch);
-        return new Found(key, lastPass, seen);
+        return new ObservedCluster(key, lastPass, seen);
     }
 
-    private Optional<NodeViews> members(Found found) {
-        return found.lastPass().world().map(world -> new NodeViews(world, states.apply(found.key())));
+    private Optional<NodeViews> members(ObservedCluster found) {
+        return found.lastPass().observation().map(world -> new NodeViews(world, states.apply(found.key())));
     }
 
     // --- response fragments
 
-    private Responses.Summary summary(Found found) {
+    private Responses.Summary summary(ObservedCluster found) {
         List<Responses.Node> nodes = members(found).map(NodeViews::all).orElse(List.of());
         int up = (int) nodes.stream().filter(node -> node.status().equals("UP")).count();
         return new Responses.Summary(
@@ -248,7 +251,7 @@ public final class ClusterViews {
                 found.lastPass().status().map(KvClusterStatus::ready).orElse(null));
     }
 
-    private static String phase(Found found) {
+    private static String phase(ObservedCluster found) {
         return found.lastPass().status().map(KvClusterStatus::phase).orElse("Pending");
     }
 

@@ -32,7 +32,7 @@ public final class Console implements AutoCloseable {
 
     private final HttpServer server;
     private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
-    private final Semaphore free = new Semaphore(MAX_REQUESTS);
+    private final Semaphore permits = new Semaphore(MAX_REQUESTS);
     private final Access access;
     private final Routes routes;
 
@@ -41,10 +41,10 @@ public final class Console implements AutoCloseable {
      *
      * @param port 0 picks a free port
      * @param showsClusters false to serve only health and metrics
-     * @param toAnybody false to serve cluster data only on loopback, which kubectl port-forward uses and Kubernetes
+     * @param allowsRemoteClients false to serve cluster data only on loopback, which kubectl port-forward uses and Kubernetes
      *     RBAC therefore controls
      */
-    public record Access(String address, int port, boolean showsClusters, boolean toAnybody) {}
+    public record Access(String address, int port, boolean showsClusters, boolean allowsRemoteClients) {}
 
     /**
      * The checks behind the kubelet's probes.
@@ -89,13 +89,13 @@ public final class Console implements AutoCloseable {
 
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Answer answer = admitted(exchange);
+            ConsoleResponse answer = admit(exchange);
             Headers headers = exchange.getResponseHeaders();
             headers.set("Content-Type", answer.contentType());
             headers.set("Cache-Control", "no-store");
             headers.set("X-Content-Type-Options", "nosniff");
             headers.set("Referrer-Policy", "no-referrer");
-            headers.set("Content-Security-Policy", Page.NOTHING_ALLOWED);
+            headers.set("Content-Security-Policy", Page.DENY_ALL_POLICY);
             answer.headers().forEach(headers::set);
             boolean bodiless = exchange.getRequestMethod().equals("HEAD") || answer.body().length == 0;
             exchange.sendResponseHeaders(answer.code(), bodiless ? -1 : answer.body().length);
@@ -106,30 +106,30 @@ public final class Console implements AutoCloseable {
     }
 
     /** Applies access rules and the concurrency limit. Probes and metric scrapes bypass both. */
-    private Answer admitted(HttpExchange exchange) {
+    private ConsoleResponse admit(HttpExchange exchange) {
         String path = exchange.getRequestURI().getPath();
         if (path.startsWith("/health/") || path.equals("/metrics")) {
-            return answer(exchange, path);
+            return dispatch(exchange, path);
         }
         Optional<Problem> refused =
-                refused(access, exchange.getLocalAddress().getAddress(), exchange.getRequestHeaders());
+                checkAccess(access, exchange.getLocalAddress().getAddress(), exchange.getRequestHeaders());
         if (refused.isPresent()) {
-            return refused.get().answer();
+            return refused.get().toResponse();
         }
-        if (!free.tryAcquire()) {
+        if (!permits.tryAcquire()) {
             return Problem.of(Reason.OVERLOADED, MAX_REQUESTS + " requests are already in progress; retry later")
-                    .answer();
+                    .toResponse();
         }
         try {
-            return answer(exchange, path);
+            return dispatch(exchange, path);
         } finally {
-            free.release();
+            permits.release();
         }
     }
 
     /** Returns an error if the request arrived on a disallowed interface or is cross-origin. */
-    static Optional<Problem> refused(Access access, InetAddress arrivedAt, Headers headers) {
-        if (!access.toAnybody() && !arrivedAt.isLoopbackAddress()) {
+    static Optional<Problem> checkAccess(Access access, InetAddress arrivedAt, Headers headers) {
+        if (!access.allowsRemoteClients() && !arrivedAt.isLoopbackAddress()) {
             return Optional.of(
                     Problem.of(
                             Reason.FORBIDDEN,
@@ -141,22 +141,22 @@ public final class Console implements AutoCloseable {
                 : Optional.of(Problem.of(Reason.FORBIDDEN, "cross-origin requests are not allowed"));
     }
 
-    private Answer answer(HttpExchange exchange, String path) {
+    private ConsoleResponse dispatch(HttpExchange exchange, String path) {
         String accept = Optional.ofNullable(exchange.getRequestHeaders().getFirst("Accept"))
                 .orElse("");
         try {
-            return routes.answer(
+            return routes.dispatch(
                     exchange.getRequestMethod(), path, exchange.getRequestURI().getRawQuery(), accept);
-        } catch (Problem.Refused refused) {
-            return refused.problem().answer();
+        } catch (Problem.ProblemException refused) {
+            return refused.problem().toResponse();
         }
     }
 
     private static Routes routes(Access access, Probes probes, ClusterViews views, PrometheusRegistry registry) {
         List<Route> all = new ArrayList<>();
         if (access.showsClusters()) {
-            Answer page = Page.load().answer();
-            Answer document = Answer.text("application/json", Page.resource("openapi.json"));
+            ConsoleResponse page = Page.load().answer();
+            ConsoleResponse document = ConsoleResponse.text("application/json", Page.resource("openapi.json"));
             all.add(route("/console", "web console", _ -> page));
             all.addAll(Routes.ofClusters(views));
             all.add(route("/openapi", "OpenAPI 3.1 specification of this API", _ -> document));
@@ -175,13 +175,13 @@ public final class Console implements AutoCloseable {
         return new Routes(all);
     }
 
-    private static Answer health(BooleanSupplier healthy, String problem) {
+    private static ConsoleResponse health(BooleanSupplier healthy, String problem) {
         return healthy.getAsBoolean()
-                ? Answer.json(Map.of("status", "UP"))
-                : Problem.of(Reason.UNHEALTHY, problem).answer();
+                ? ConsoleResponse.json(Map.of("status", "UP"))
+                : Problem.of(Reason.UNHEALTHY, problem).toResponse();
     }
 
-    private static Answer metrics(String accept, PrometheusRegistry registry) {
+    private static ConsoleResponse metrics(String accept, PrometheusRegistry registry) {
         var writer = ExpositionFormats.init().findWriter(accept);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
@@ -189,13 +189,13 @@ public final class Console implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("failed to write metrics to a memory buffer", e);
         }
-        return Answer.text(writer.getContentType(), out.toByteArray());
+        return ConsoleResponse.text(writer.getContentType(), out.toByteArray());
     }
 
-    private static Answer index(String accept, Access access, List<Route> routes) {
+    private static ConsoleResponse index(String accept, Access access, List<Route> routes) {
         return access.showsClusters() && accept.contains("text/html")
-                ? Answer.redirect("console")
-                : Answer.json(new Index("kvcluster operator", new Routes(routes).list()));
+                ? ConsoleResponse.redirect("console")
+                : ConsoleResponse.json(new Index("kvcluster operator", new Routes(routes).list()));
     }
 
     private record Index(String service, List<Routes.Listed> endpoints) {}

@@ -14,19 +14,19 @@ import java.util.Base64;
  */
 record Page(byte[] html, String policy) {
     /** The Content-Security-Policy of all other responses. */
-    static final String NOTHING_ALLOWED = "default-src 'none'; frame-ancestors 'none'";
+    static final String DENY_ALL_POLICY = "default-src 'none'; frame-ancestors 'none'";
 
     static Page load() {
         String style = text("console.css");
         String script = text("console.js");
         String html = text("console.html").replace("/*style*/", style).replace("/*script*/", script);
-        String policy = NOTHING_ALLOWED + "; base-uri 'none'; form-action 'none'; connect-src 'self'; img-src data:"
+        String policy = DENY_ALL_POLICY + "; base-uri 'none'; form-action 'none'; connect-src 'self'; img-src data:"
                 + "; style-src '" + hash(style) + "'; script-src '" + hash(script) + "'";
         return new Page(html.getBytes(StandardCharsets.UTF_8), policy);
     }
 
-    Answer answer() {
-        return Answer.text("text/html; charset=utf-8", html).with("Content-Security-Policy", policy);
+    ConsoleResponse answer() {
+        return ConsoleResponse.text("text/html; charset=utf-8", html).with("Content-Security-Policy", policy);
     }
 
     static byte[] resource(String name) {

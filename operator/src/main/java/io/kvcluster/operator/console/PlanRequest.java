@@ -18,16 +18,16 @@ import java.util.Set;
 final class PlanRequest {
     private PlanRequest() {}
 
-    static Forecast.Possible ask(Observation world, Ring ring, Query query) {
-        KvClusterSpec spec = spec(world.spec(), query);
-        List<String> problems = SpecRules.problems(world.key().name(), spec, world.spec());
+    static Forecast.Possible preview(Observation observation, Ring ring, Query query) {
+        KvClusterSpec spec = spec(observation.spec(), query);
+        List<String> problems = SpecRules.problems(observation.key().name(), spec, observation.spec());
         if (!problems.isEmpty()) {
-            throw Problem.of(Reason.NOT_POSSIBLE, String.join("; ", problems)).refused();
+            throw Problem.of(Reason.NOT_POSSIBLE, String.join("; ", problems)).toException();
         }
-        return switch (Forecast.of(world, ring, spec, replaced(ring, query))) {
+        return switch (Forecast.of(observation, ring, spec, replaced(ring, query))) {
             case Forecast.Possible possible -> possible;
             case Forecast.Impossible(String why) ->
-                throw Problem.of(Reason.NOT_POSSIBLE, why).refused();
+                throw Problem.of(Reason.NOT_POSSIBLE, why).toException();
         };
     }
 
@@ -71,7 +71,7 @@ final class PlanRequest {
                     .findFirst()
                     .orElseThrow(() -> Problem.of(
                                     Reason.INVALID_PARAMETER, "replace", name, "member names or store IDs; see /nodes")
-                            .refused()));
+                            .toException()));
         }
         return members;
     }
@@ -87,6 +87,7 @@ final class PlanRequest {
         String becomes = plan.replaced().contains(name)
                 ? "REPLACED"
                 : plan.leaving().contains(name) ? "LEAVES" : plan.joining().contains(name) ? "JOINS" : "STAYS";
-        return new Responses.Share(name, becomes, share.gets(), share.gives(), share.bytes());
+        return new Responses.Share(
+                name, becomes, share.partitionsReceived(), share.partitionsReleased(), share.bytes());
     }
 }

@@ -7,10 +7,10 @@ import java.util.Map;
 /**
  * An error response in RFC 9457 format, as storage nodes use.
  *
- * @param more extension members: field, value, limit, leader
+ * @param extensions extension members: field, value, limit, leader
  */
-record Problem(Reason reason, String detail, Map<String, Object> more) {
-    private static final int SHOWN = 64;
+record Problem(Reason reason, String detail, Map<String, Object> extensions) {
+    private static final int MAX_VALUE_LENGTH = 64;
 
     /** These names are part of the API. Names shared with storage nodes have the same meaning. */
     enum Reason {
@@ -54,11 +54,11 @@ record Problem(Reason reason, String detail, Map<String, Object> more) {
         return new Problem(reason, field + " '" + shortened(value) + "' is invalid: it must be " + rule, more);
     }
 
-    Refused refused() {
-        return new Refused(this);
+    ProblemException toException() {
+        return new ProblemException(this);
     }
 
-    Answer answer() {
+    ConsoleResponse toResponse() {
         String name = reason.name().toLowerCase(Locale.ROOT);
         String title = name.replace('_', ' ');
         boolean retryable = reason.code() == 503;
@@ -68,21 +68,24 @@ record Problem(Reason reason, String detail, Map<String, Object> more) {
         json.put("status", reason.code());
         json.put("detail", detail);
         json.put("reason", reason.name());
-        json.putAll(more);
+        json.putAll(extensions);
         json.put("retryable", retryable);
-        Answer answer = new Answer(reason.code(), "application/problem+json", Json.bytes(json), Map.of());
+        ConsoleResponse answer =
+                new ConsoleResponse(reason.code(), "application/problem+json", Json.bytes(json), Map.of());
         return retryable ? answer.with("Retry-After", "1") : answer;
     }
 
     private static String shortened(String value) {
-        return value.length() <= SHOWN ? value : value.substring(0, SHOWN) + "… (" + value.length() + " characters)";
+        return value.length() <= MAX_VALUE_LENGTH
+                ? value
+                : value.substring(0, MAX_VALUE_LENGTH) + "… (" + value.length() + " characters)";
     }
 
     /** Aborts an endpoint with an error response. */
-    static final class Refused extends RuntimeException {
+    static final class ProblemException extends RuntimeException {
         private final transient Problem problem;
 
-        private Refused(Problem problem) {
+        private ProblemException(Problem problem) {
             super(problem.detail(), null, false, false);
             this.problem = problem;
         }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class Query {
     static final int KEY_MAX_BYTES = 4096;
 
-    private static final int PARAMETERS = 16;
+    private static final int MAX_PARAMETERS = 16;
     private static final String BASE64URL = "base64url";
     private static final Pattern BROKEN_PERCENT = Pattern.compile("%(?![0-9a-fA-F]{2})");
-    private static final Pattern NOT_OF_A_URL = Pattern.compile("[^\\x21-\\x7e]");
+    private static final Pattern ILLEGAL_URL_CHARACTER = Pattern.compile("[^\\x21-\\x7e]");
 
     private final Map<String, String> encoded;
 
@@ -37,9 +37,9 @@ final class Query {
             return new Query(given);
         }
         String allowed = known.isEmpty() ? "none" : String.join(", ", known);
-        String[] pairs = raw.split("&", PARAMETERS + 1);
-        if (pairs.length > PARAMETERS) {
-            throw refusal("query", "at most " + PARAMETERS + " parameters", raw);
+        String[] pairs = raw.split("&", MAX_PARAMETERS + 1);
+        if (pairs.length > MAX_PARAMETERS) {
+            throw invalidParameter("query", "at most " + MAX_PARAMETERS + " parameters", raw);
         }
         for (String pair : pairs) {
             if (pair.isEmpty()) {
@@ -48,10 +48,10 @@ final class Query {
             int equals = pair.indexOf('=');
             String name = equals < 0 ? pair : pair.substring(0, equals);
             if (!known.contains(name)) {
-                throw refusal("parameter", "one of the supported parameters (" + allowed + ")", name);
+                throw invalidParameter("parameter", "one of the supported parameters (" + allowed + ")", name);
             }
             if (given.put(name, equals < 0 ? "" : pair.substring(equals + 1)) != null) {
-                throw refusal("parameter", "given once", name);
+                throw invalidParameter("parameter", "given once", name);
             }
         }
         return new Query(given);
@@ -61,7 +61,7 @@ final class Query {
     Optional<Integer> number(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !text.get().matches("[0-9]{1,9}")) {
-            throw refusal(name, "a whole number of 1 to 9 digits", text.get());
+            throw invalidParameter(name, "a whole number of 1 to 9 digits", text.get());
         }
         return text.map(Integer::valueOf);
     }
@@ -70,7 +70,7 @@ final class Query {
     Optional<List<String>> names(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && text.get().isEmpty()) {
-            throw refusal(name, "one name, or several separated by commas", "");
+            throw invalidParameter(name, "one name, or several separated by commas", "");
         }
         return text.map(list -> List.of(list.split(",", -1)));
     }
@@ -92,17 +92,17 @@ final class Query {
         String text = utf8("key", given);
         Optional<String> encoding = Optional.ofNullable(encoded.get("keyEncoding"));
         if (encoding.isPresent() && !List.of("utf-8", BASE64URL).contains(encoding.get())) {
-            throw refusal("keyEncoding", "utf-8, " + BASE64URL, encoding.get());
+            throw invalidParameter("keyEncoding", "utf-8, " + BASE64URL, encoding.get());
         }
         Optional<String> binary = encoding.filter(BASE64URL::equals);
         byte[] key = binary.isPresent() ? decoded(text) : given;
         if (key.length == 0) {
             throw Problem.of(Reason.KEY_EMPTY, "key", "", "1.." + KEY_MAX_BYTES + " bytes")
-                    .refused();
+                    .toException();
         }
         if (key.length > KEY_MAX_BYTES) {
             throw Problem.of(Reason.KEY_TOO_LARGE, "key", text, "1.." + KEY_MAX_BYTES + " bytes")
-                    .refused();
+                    .toException();
         }
         return new Key(key, text, binary);
     }
@@ -110,9 +110,10 @@ final class Query {
     /** Percent-decodes a parameter. A plus sign decodes to a space. */
     private byte[] bytes(String name) {
         String raw = encoded.getOrDefault(name, "");
-        if (NOT_OF_A_URL.matcher(raw).find() || BROKEN_PERCENT.matcher(raw).find()) {
+        if (ILLEGAL_URL_CHARACTER.matcher(raw).find()
+                || BROKEN_PERCENT.matcher(raw).find()) {
             throw Problem.of(Reason.INVALID_KEY_ENCODING, name, raw, "percent-encoded, each % with two hex digits")
-                    .refused();
+                    .toException();
         }
         return java.net.URLDecoder.decode(raw, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1);
     }
@@ -129,7 +130,7 @@ final class Query {
                             name,
                             encoded.getOrDefault(name, ""),
                             "UTF-8; send a binary key as base64url with keyEncoding=base64url")
-                    .refused();
+                    .toException();
         }
     }
 
@@ -142,11 +143,11 @@ final class Query {
                             "key",
                             text,
                             "base64url (RFC 4648, section 5), as specified by keyEncoding")
-                    .refused();
+                    .toException();
         }
     }
 
-    private static Problem.Refused refusal(String field, String rule, String value) {
-        return Problem.of(Reason.INVALID_PARAMETER, field, value, rule).refused();
+    private static Problem.ProblemException invalidParameter(String field, String rule, String value) {
+        return Problem.of(Reason.INVALID_PARAMETER, field, value, rule).toException();
     }
 }

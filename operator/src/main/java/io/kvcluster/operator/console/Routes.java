@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The routing table. */
 final class Routes {
     interface Endpoint {
-        Answer answer(Call call);
+        ConsoleResponse handle(Call call);
     }
 
     /**
@@ -58,7 +58,7 @@ final class Routes {
     private static final List<String> KEY = List.of("key", "keyEncoding");
     static final List<String> CHANGE = List.of("replicas", "replicationFactor", "zones", "replace");
 
-    private static final String ONE = "/clusters/{namespace}/{cluster}";
+    private static final String CLUSTER_PATH = "/clusters/{namespace}/{cluster}";
 
     private final List<Route> routes;
 
@@ -73,11 +73,11 @@ final class Routes {
         Endpoint plan = call -> views.plan(call.cluster(), call.query());
         return List.of(
                 route("/clusters", "list the clusters that this operator manages", _ -> views.clusters()),
-                route(ONE, "get a cluster's state, without its ring", call -> views.cluster(call.cluster())),
-                route(ONE + "/nodes", "list a cluster's members", nodes),
-                new Route(ONE + "/mapping", "get the partition and replicas of a key (?key=)", KEY, mapping),
-                route(ONE + "/ring", "get a cluster's ring in canonical form", ring),
-                new Route(ONE + "/plan", "preview the moves of a spec change (?replicas=)", CHANGE, plan),
+                route(CLUSTER_PATH, "get a cluster's state, without its ring", call -> views.cluster(call.cluster())),
+                route(CLUSTER_PATH + "/nodes", "list a cluster's members", nodes),
+                new Route(CLUSTER_PATH + "/mapping", "get the partition and replicas of a key (?key=)", KEY, mapping),
+                route(CLUSTER_PATH + "/ring", "get a cluster's ring in canonical form", ring),
+                new Route(CLUSTER_PATH + "/plan", "preview the moves of a spec change (?replicas=)", CHANGE, plan),
                 route("/nodes", "list the members of the only cluster", nodes),
                 new Route(
                         "/mapping",
@@ -94,21 +94,21 @@ final class Routes {
         return new Route(path, about, List.of(), endpoint);
     }
 
-    Answer answer(String method, String path, @Nullable String rawQuery, String accept) {
+    ConsoleResponse dispatch(String method, String path, @Nullable String rawQuery, String accept) {
         for (Route route : routes) {
             Optional<Optional<ClusterKey>> match = route.match(path);
             if (match.isPresent()) {
                 if (!method.equals("GET") && !method.equals("HEAD")) {
                     return Problem.of(Reason.METHOD_NOT_ALLOWED, "method", method, "GET or HEAD")
-                            .answer()
+                            .toResponse()
                             .with("Allow", "GET, HEAD");
                 }
                 Query query = Query.of(rawQuery, route.parameters());
-                return route.endpoint().answer(new Call(match.get(), query, accept));
+                return route.endpoint().handle(new Call(match.get(), query, accept));
             }
         }
         String known = routes.stream().map(Route::path).collect(Collectors.joining(", "));
-        return Problem.of(Reason.UNKNOWN_PATH, "path", path, "one of " + known).answer();
+        return Problem.of(Reason.UNKNOWN_PATH, "path", path, "one of " + known).toResponse();
     }
 
     /** Returns the endpoint list served at the root path. */

@@ -18,7 +18,7 @@ final class SchemaFields {
     }
 
     private static void collect(JsonNode served, JsonNode own, String path, List<String> missing) {
-        if (keepsAll(served)) {
+        if (preservesUnknownFields(served)) {
             return;
         }
         own.path("properties").properties().forEach(field -> {
@@ -36,13 +36,13 @@ final class SchemaFields {
     }
 
     /** Returns the value without the fields that the schema does not declare. */
-    static JsonNode known(JsonNode value, JsonNode schema) {
-        if (keepsAll(schema)) {
+    static JsonNode prune(JsonNode value, JsonNode schema) {
+        if (preservesUnknownFields(schema)) {
             return value;
         }
         if (value instanceof ArrayNode list) {
             ArrayNode kept = list.arrayNode();
-            list.forEach(item -> kept.add(known(item, schema.path("items"))));
+            list.forEach(item -> kept.add(prune(item, schema.path("items"))));
             return kept;
         }
         if (value instanceof ObjectNode object) {
@@ -51,13 +51,13 @@ final class SchemaFields {
                     .filter(field -> schema.path("properties").has(field.getKey()))
                     .forEach(field -> kept.set(
                             field.getKey(),
-                            known(field.getValue(), schema.path("properties").path(field.getKey()))));
+                            prune(field.getValue(), schema.path("properties").path(field.getKey()))));
             return kept;
         }
         return value;
     }
 
-    private static boolean keepsAll(JsonNode schema) {
+    private static boolean preservesUnknownFields(JsonNode schema) {
         return schema.isMissingNode()
                 || schema.path("x-kubernetes-preserve-unknown-fields").asBoolean()
                 || schema.has("additionalProperties");

@@ -10,12 +10,12 @@ import io.kvcluster.operator.resources.Names;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.DesiredRingState;
 import io.kvcluster.ring.change.DrainProof;
-import io.kvcluster.ring.change.Leavers;
+import io.kvcluster.ring.change.MemberReports;
 import io.kvcluster.ring.change.MovePlan;
-import io.kvcluster.ring.change.Reports;
 import io.kvcluster.ring.change.RingChange.NewMember;
-import io.kvcluster.ring.change.Wanted;
+import io.kvcluster.ring.change.ScaleDownSelector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,35 +28,35 @@ import java.util.Set;
  *
  * @param wanted the target, without drain proofs
  */
-record DesiredMembers(Wanted wanted, List<Wait> waits) {
+record DesiredMembers(DesiredRingState wanted, List<Wait> waits) {
     DesiredMembers {
         waits = List.copyOf(waits);
     }
 
     /** Returns whether the ring matches the spec, with no moves in progress and no member to replace. */
-    static boolean isFulfilled(Observation world, Ring ring) {
-        return ring.members().size() == world.shape().members()
-                && isAsAsked(ring, world.spec())
-                && ReplacedStores.isNobody(world, ring);
+    static boolean isFulfilled(Observation observation, Ring ring) {
+        return ring.members().size() == observation.layout().members()
+                && matchesSpec(ring, observation.spec())
+                && ReplacedStores.hasNoReplacement(observation, ring);
     }
 
     /**
      * Returns whether the ring should stay unchanged, for example because the spec adds members but no pod can join
      * yet.
      */
-    boolean asksNothingOf(Ring ring, KvClusterSpec spec) {
+    boolean requiresNoChange(Ring ring, KvClusterSpec spec) {
         return wanted.join().isEmpty()
                 && wanted.leave().isEmpty()
                 && wanted.replace().isEmpty()
-                && isAsAsked(ring, spec);
+                && matchesSpec(ring, spec);
     }
 
-    private static boolean isAsAsked(Ring ring, KvClusterSpec spec) {
+    private static boolean matchesSpec(Ring ring, KvClusterSpec spec) {
         return ring.members().stream().allMatch(member -> member.getState() == MemberState.NORMAL)
-                && ring.table().getPartitionsList().stream().allMatch(partition -> isAsAsked(partition, spec));
+                && ring.table().getPartitionsList().stream().allMatch(partition -> matchesSpec(partition, spec));
     }
 
-    private static boolean isAsAsked(Partition partition, KvClusterSpec spec) {
+    private static boolean matchesSpec(Partition partition, KvClusterSpec spec) {
         return !partition.hasMove()
                 && partition.getReplicasCount() == spec.replicationFactor()
                 && partition.getRead() == spec.readQuorum()
@@ -64,39 +64,40 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
                 && partition.getSingleLeader() == spec.ledByOne();
     }
 
-    static DesiredMembers of(Observation world, Ring ring, Reports reports) {
+    static DesiredMembers of(Observation observation, Ring ring, MemberReports reports) {
         List<Wait> waits = new ArrayList<>();
-        Set<String> leave = Leavers.choose(ring, world.shape().members());
-        Map<String, Boolean> gone = ReplacedStores.of(world, ring, waits);
-        KvClusterSpec spec = world.spec();
-        Wanted wanted = Wanted.of(spec.replicationFactor(), spec.readQuorum(), spec.writeQuorum())
-                .ledByOne(LedByOne.isWanted(world, ring, waits))
+        Set<String> leave = ScaleDownSelector.choose(ring, observation.layout().members());
+        Map<String, Boolean> gone = ReplacedStores.of(observation, ring, waits);
+        KvClusterSpec spec = observation.spec();
+        DesiredRingState wanted = DesiredRingState.of(spec.replicationFactor(), spec.readQuorum(), spec.writeQuorum())
+                .withSingleLeader(SingleLeaderMode.isWanted(observation, ring, waits))
                 .leaving(leave)
                 .replacing(gone);
-        List<NewMember> joiners = joiners(world, ring, leave, waits);
+        List<NewMember> joiners = joiners(observation, ring, leave, waits);
         return new DesiredMembers(
-                wanted.joining(withRoom(world, ring, wanted.joining(joiners), reports, waits)), waits);
+                wanted.joining(withEnoughSpace(observation, ring, wanted.joining(joiners), reports, waits)), waits);
     }
 
-    private static List<NewMember> joiners(Observation world, Ring ring, Set<String> leave, List<Wait> waits) {
-        long places = world.shape().members()
+    private static List<NewMember> joiners(Observation observation, Ring ring, Set<String> leave, List<Wait> waits) {
+        long places = observation.layout().members()
                 - ring.members().stream()
                         .filter(member ->
                                 member.getState() != MemberState.REPLACED && !leave.contains(member.getStoreId()))
                         .count();
         List<NewMember> joiners = new ArrayList<>();
         List<String> missing = new ArrayList<>();
-        for (String name : world.shape().pods()) {
+        for (String name : observation.layout().pods()) {
             if (isMember(ring, name) || joiners.size() + missing.size() >= places) {
                 continue;
             }
-            Optional<Wait> obstacle = obstacle(world, ring, name);
-            Optional<PodView> pod = world.pod(name).filter(each -> each.report().isPresent());
+            Optional<Wait> obstacle = obstacle(observation, ring, name);
+            Optional<PodView> pod =
+                    observation.pod(name).filter(each -> each.report().isPresent());
             if (obstacle.isPresent() || pod.isEmpty()) {
                 missing.add(name);
                 obstacle.ifPresent(waits::add);
             } else {
-                joiners.add(joiner(world, pod.get()));
+                joiners.add(joiner(observation, pod.get()));
             }
         }
         List<String> silent = missing.stream()
@@ -105,7 +106,7 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
         if (!silent.isEmpty()) {
             waits.add(new Wait(
                     Check.WAITING_FOR_MEMBERS,
-                    "KvCluster/" + world.key().name(),
+                    "KvCluster/" + observation.key().name(),
                     "these pods cannot join because they have not reported an open store yet: "
                             + String.join(", ", silent),
                     "wait for the pods to start; if they do not, check kubectl describe pod"));
@@ -118,45 +119,49 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
                 .anyMatch(each -> each.getName().equals(name) && each.getState() != MemberState.REPLACED);
     }
 
-    private static NewMember joiner(Observation world, PodView pod) {
-        NodeReport told = pod.report().orElseThrow();
+    private static NewMember joiner(Observation observation, PodView pod) {
+        NodeReport nodeReport = pod.report().orElseThrow();
         return new NewMember(
-                pod.name(), told.storeId(), told.incarnation(), Names.address(world.key(), pod.name()), pod.zone());
+                pod.name(),
+                nodeReport.storeId(),
+                nodeReport.incarnation(),
+                Names.address(observation.key(), pod.name()),
+                pod.zone());
     }
 
     /** Returns the reason why a reporting pod cannot join. Empty if it can join or has not reported. */
-    private static Optional<Wait> obstacle(Observation world, Ring ring, String name) {
-        Optional<NodeReport> report = world.pod(name).flatMap(PodView::report);
+    private static Optional<Wait> obstacle(Observation observation, Ring ring, String name) {
+        Optional<NodeReport> report = observation.pod(name).flatMap(PodView::report);
         if (report.isEmpty()) {
             return Optional.empty();
         }
-        NodeReport told = report.get();
-        if (!told.hasStore() || !told.takesRings()) {
-            return Optional.of(held(
+        NodeReport nodeReport = report.get();
+        if (!nodeReport.hasStore() || !nodeReport.acceptsRings()) {
+            return Optional.of(cannotJoin(
                     Check.WAITING_FOR_MEMBERS,
                     name,
                     "it has not opened its store yet",
                     "wait for the pod to start; if it does not, check its log"));
         }
-        if (ring.isExcluded(told.storeId())) {
-            return Optional.of(excluded(world, name, told.storeId()));
+        if (ring.isExcluded(nodeReport.storeId())) {
+            return Optional.of(excluded(observation, name, nodeReport.storeId()));
         }
-        if (ring.member(told.storeId()).isPresent()) {
-            return Optional.of(held(
+        if (ring.member(nodeReport.storeId()).isPresent()) {
+            return Optional.of(cannotJoin(
                     Check.DUPLICATE_STORE,
                     name,
-                    "it has store " + told.storeId()
+                    "it has store " + nodeReport.storeId()
                             + ", which is already in the ring; one volume is a copy of the other",
                     "identify the cloned volume and delete its PVC and pod; this deletes the data on that volume"));
         }
-        if (!told.moves().follows()) {
-            return Optional.of(RingMoves.doesNotFollow(name));
+        if (!nodeReport.moves().supported()) {
+            return Optional.of(RingMoves.movesUnsupported(name));
         }
-        return told.clusterId().isEmpty() ? Optional.empty() : returning(ring, name, told);
+        return nodeReport.clusterId().isEmpty() ? Optional.empty() : checkFormerMember(ring, name, nodeReport);
     }
 
-    static Wait excluded(Observation world, String pod, String storeId) {
-        String namespace = " -n " + world.key().namespace();
+    static Wait excluded(Observation observation, String pod, String storeId) {
+        String namespace = " -n " + observation.key().namespace();
         return new Wait(
                 Check.EXCLUDED_STORE,
                 "Pod/" + pod,
@@ -166,18 +171,18 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
     }
 
     /** A former member's store can rejoin as a new member only if it holds no data. */
-    private static Optional<Wait> returning(Ring ring, String name, NodeReport told) {
-        if (!told.clusterId().equals(ring.clusterId())) {
-            return Optional.of(held(
+    private static Optional<Wait> checkFormerMember(Ring ring, String name, NodeReport nodeReport) {
+        if (!nodeReport.clusterId().equals(ring.clusterId())) {
+            return Optional.of(cannotJoin(
                     Check.STORE_OF_OTHER_CLUSTER,
                     name,
-                    "its store belongs to cluster " + told.clusterId() + ", but the ring belongs to cluster "
+                    "its store belongs to cluster " + nodeReport.clusterId() + ", but the ring belongs to cluster "
                             + ring.clusterId(),
                     "if the other cluster's data is not needed, delete the PVC and the pod; this deletes that data"));
         }
-        Optional<DrainProof> drain = told.moves().drain();
+        Optional<DrainProof> drain = nodeReport.moves().drain();
         if (drain.isEmpty()) {
-            return Optional.of(held(
+            return Optional.of(cannotJoin(
                     Check.STORE_NOT_EMPTY,
                     name,
                     "its store is a former member and has not reported whether it is drained",
@@ -186,7 +191,7 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
         return drain.get().heldRecords() == 0 && drain.get().hints() == 0
                 ? Optional.empty()
                 : Optional.of(
-                        held(
+                        cannotJoin(
                                 Check.STORE_NOT_EMPTY,
                                 name,
                                 "its store is a former member and still holds "
@@ -195,25 +200,26 @@ record DesiredMembers(Wanted wanted, List<Wait> waits) {
                                 "wait for the store to drain; deleting its PVC and pod would lose any data that exists only there"));
     }
 
-    private static Wait held(Check check, String pod, String why, String remedy) {
+    private static Wait cannotJoin(Check check, String pod, String why, String remedy) {
         return new Wait(check, "Pod/" + pod, pod + " cannot join: " + why, remedy);
     }
 
     /** Returns the joining pods that have enough free disk space for their share of the data. */
-    private static List<NewMember> withRoom(
-            Observation world, Ring ring, Wanted wanted, Reports reports, List<Wait> waits) {
+    private static List<NewMember> withEnoughSpace(
+            Observation observation, Ring ring, DesiredRingState wanted, MemberReports reports, List<Wait> waits) {
         if (wanted.join().isEmpty() || !(MovePlan.of(ring, wanted, reports) instanceof MovePlan.Result.Possible plan)) {
             return wanted.join();
         }
         List<NewMember> fitting = new ArrayList<>();
         for (NewMember joiner : wanted.join()) {
-            long bytes = plan.plan().bytesFor(joiner.name());
-            long free = world.pod(joiner.name())
+            long bytes = plan.plan().bytesReceivedBy(joiner.name());
+            long free = observation
+                    .pod(joiner.name())
                     .flatMap(PodView::report)
-                    .map(told -> told.load().diskFreeBytes())
+                    .map(nodeReport -> nodeReport.load().diskFreeBytes())
                     .orElse(0L);
             if (bytes > free) {
-                waits.add(held(
+                waits.add(cannotJoin(
                         Check.NO_ROOM,
                         joiner.name(),
                         "it would receive about " + bytes + " bytes but has only " + free + " bytes free",

@@ -27,45 +27,48 @@ final class DownMembers {
     private DownMembers() {}
 
     /** Returns whether the member is due for replacement and enough members remain to take over its partitions. */
-    static boolean isDue(Observation world, Ring ring, Member member) {
-        return isOverdue(world, member)
-                && hearer(world, ring, member).isEmpty()
-                && remaining(ring, member) >= world.spec().replicationFactor();
+    static boolean isDue(Observation observation, Ring ring, Member member) {
+        return isOverdue(observation, member)
+                && peerThatReaches(observation, ring, member).isEmpty()
+                && remaining(ring, member) >= observation.spec().replicationFactor();
     }
 
     /** Returns a wait for each overdue member that cannot be replaced. */
-    static List<Wait> nowhere(Observation world, Ring ring) {
+    static List<Wait> blockedReplacements(Observation observation, Ring ring) {
         return ring.members().stream()
-                .filter(member -> isOverdue(world, member) && !isDue(world, ring, member))
-                .map(member -> hearer(world, ring, member)
+                .filter(member -> isOverdue(observation, member) && !isDue(observation, ring, member))
+                .map(member -> peerThatReaches(observation, ring, member)
                         .map(other -> cutOff(member, other))
-                        .orElseGet(() -> nowhere(world, ring, member)))
+                        .orElseGet(() -> blockedReplacements(observation, ring, member)))
                 .toList();
     }
 
     /** Neither the operator, nor the kubelet, nor a serving member has reached the member for at least this long. */
-    static boolean isUnreachableFor(Observation world, Ring ring, Member member, Duration least) {
-        return world.pod(member.getName())
-                        .filter(pod -> pod.isUp() || pod.isUndecided() || (pod.isReady() && !pod.isLeaving()))
+    static boolean isUnreachableFor(Observation observation, Ring ring, Member member, Duration least) {
+        return observation
+                        .pod(member.getName())
+                        .filter(pod -> pod.isUp() || pod.isLivenessUnknown() || (pod.isReady() && !pod.isTerminating()))
                         .isEmpty()
-                && hearer(world, ring, member).isEmpty()
-                && hasListened(world)
-                && downSince(world, member)
-                        .filter(since -> !since.plus(least).isAfter(world.now()))
+                && peerThatReaches(observation, ring, member).isEmpty()
+                && hasWatchedLongEnough(observation)
+                && downSince(observation, member)
+                        .filter(since -> !since.plus(least).isAfter(observation.now()))
                         .isPresent();
     }
 
     /** Returns whether this process has watched the nodes long enough to have a report from every live one. */
-    static boolean hasListened(Observation world) {
-        return isOver(world.watchedSince(), world.spec().healing().downAfter(), world.now());
+    static boolean hasWatchedLongEnough(Observation observation) {
+        return hasElapsed(
+                observation.watchedSince(), observation.spec().healing().downAfter(), observation.now());
     }
 
     /** Returns a serving member that can reach this one, which shows that only the operator is cut off from it. */
-    private static Optional<Member> hearer(Observation world, Ring ring, Member member) {
+    private static Optional<Member> peerThatReaches(Observation observation, Ring ring, Member member) {
         return ring.members().stream()
-                .filter(other -> world.isServing(other)
-                        && world.report(other)
-                                .filter(told -> told.hears(member))
+                .filter(other -> observation.isServing(other)
+                        && observation
+                                .report(other)
+                                .filter(nodeReport -> nodeReport.canReach(member))
                                 .isPresent())
                 .findFirst();
     }
@@ -80,36 +83,37 @@ final class DownMembers {
                 "restore connectivity from the operator to the pod; check the network policies");
     }
 
-    private static Wait nowhere(Observation world, Ring ring, Member member) {
+    private static Wait blockedReplacements(Observation observation, Ring ring, Member member) {
         return new Wait(
                 Check.NOWHERE_TO_MOVE,
                 "Pod/" + member.getName(),
                 member.getName()
                         + " has been down for longer than spec.healing.replaceAfter but cannot be replaced: only "
                         + remaining(ring, member) + " members would remain for replication factor "
-                        + world.spec().replicationFactor(),
+                        + observation.spec().replicationFactor(),
                 "restore the pod, or increase spec.replicas so that a new member can take over its partitions; "
-                        + RecoveryRequest.hint(world));
+                        + RecoveryRequest.hint(observation));
     }
 
-    private static boolean isOverdue(Observation world, Member member) {
-        Healing healing = world.spec().healing();
+    private static boolean isOverdue(Observation observation, Member member) {
+        Healing healing = observation.spec().healing();
         return member.getState() != MemberState.REPLACED
-                && !world.hasLostStore(member)
-                && world.pod(member.getName())
-                        .filter(pod -> pod.isUp() || pod.isUndecided())
+                && !observation.hasLostStore(member)
+                && observation
+                        .pod(member.getName())
+                        .filter(pod -> pod.isUp() || pod.isLivenessUnknown())
                         .isEmpty()
-                && hasListened(world)
-                && isOver(downSince(world, member), healing.replaceAfter(), world.now());
+                && hasWatchedLongEnough(observation)
+                && hasElapsed(downSince(observation, member), healing.replaceAfter(), observation.now());
     }
 
-    private static boolean isOver(Optional<Instant> since, String time, Instant now) {
+    private static boolean hasElapsed(Optional<Instant> since, String time, Instant now) {
         Duration least = Durations.parse(time).orElseThrow();
         return since.filter(begin -> !begin.plus(least).isAfter(now)).isPresent();
     }
 
-    private static Optional<Instant> downSince(Observation world, Member member) {
-        KvClusterStatus status = world.cluster().getStatus();
+    private static Optional<Instant> downSince(Observation observation, Member member) {
+        KvClusterStatus status = observation.cluster().getStatus();
         return Optional.ofNullable(status).stream()
                 .flatMap(known -> known.members().stream())
                 .filter(known -> member.getStoreId().equals(known.storeId()) && !known.live())

@@ -9,11 +9,11 @@ import io.kvcluster.operator.resources.Names;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
-import io.kvcluster.ring.change.Leavers;
+import io.kvcluster.ring.change.DesiredRingState;
+import io.kvcluster.ring.change.MemberReports;
 import io.kvcluster.ring.change.MovePlan;
-import io.kvcluster.ring.change.Reports;
 import io.kvcluster.ring.change.RingChange.NewMember;
-import io.kvcluster.ring.change.Wanted;
+import io.kvcluster.ring.change.ScaleDownSelector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,15 +55,15 @@ public final class Forecast {
     public record Impossible(String why) implements Outcome {}
 
     /** Prefix of the placeholder store ID of a pod that does not exist yet. It cannot collide with a real ID. */
-    private static final String NOT_THERE_YET = "not there yet: ";
+    private static final String PLACEHOLDER_STORE_PREFIX = "not there yet: ";
 
     private Forecast() {}
 
     /** @param replaced members to treat as restarting with an empty disk */
     public static Outcome of(Observation now, Ring ring, KvClusterSpec spec, List<Member> replaced) {
         Observation then = now.withSpec(spec);
-        Wanted wanted = wanted(then, ring, spec, replaced);
-        Reports reports = StoreReports.of(now);
+        DesiredRingState wanted = wanted(then, ring, spec, replaced);
+        MemberReports reports = StoreReports.of(now);
         return switch (MovePlan.of(ring, wanted, reports)) {
             case MovePlan.Result.Impossible(String why) -> new Impossible(why);
             case MovePlan.Result.Possible(MovePlan plan) ->
@@ -78,35 +78,35 @@ public final class Forecast {
         };
     }
 
-    private static Wanted wanted(Observation then, Ring ring, KvClusterSpec spec, List<Member> replaced) {
+    private static DesiredRingState wanted(Observation then, Ring ring, KvClusterSpec spec, List<Member> replaced) {
         Map<String, Boolean> gone = new TreeMap<>();
         ring.members().stream().filter(Member::getDiskGone).forEach(member -> gone.put(member.getStoreId(), true));
         replaced.forEach(member -> gone.put(member.getStoreId(), true));
-        Wanted wanted = Wanted.of(spec.replicationFactor(), spec.readQuorum(), spec.writeQuorum())
-                .ledByOne(spec.ledByOne())
-                .leaving(Leavers.choose(ring, then.shape().members()))
+        DesiredRingState wanted = DesiredRingState.of(spec.replicationFactor(), spec.readQuorum(), spec.writeQuorum())
+                .withSingleLeader(spec.ledByOne())
+                .leaving(ScaleDownSelector.choose(ring, then.layout().members()))
                 .replacing(gone);
-        return withThoseToCome(then, ring, wanted);
+        return withFutureMembers(then, ring, wanted);
     }
 
     /** Adds the remaining pods that the spec requires as joining members with empty stores. */
-    static Wanted withThoseToCome(Observation world, Ring ring, Wanted wanted) {
+    static DesiredRingState withFutureMembers(Observation observation, Ring ring, DesiredRingState wanted) {
         List<NewMember> joiners = new ArrayList<>(wanted.join());
-        long places = world.shape().members()
+        long places = observation.layout().members()
                 - ring.members().stream()
                         .filter(member -> stays(member, wanted))
                         .count()
                 - joiners.size();
-        for (Map.Entry<String, String> pod : world.shape().zoneByPod().entrySet()) {
+        for (Map.Entry<String, String> pod : observation.layout().zoneByPod().entrySet()) {
             boolean known = joiners.stream().anyMatch(joiner -> joiner.name().equals(pod.getKey()))
                     || ring.members().stream()
-                            .anyMatch(member -> member.getName().equals(pod.getKey()) && !isGivenUp(member, wanted));
+                            .anyMatch(member -> member.getName().equals(pod.getKey()) && !isReplaced(member, wanted));
             if (!known && places > 0) {
                 joiners.add(new NewMember(
                         pod.getKey(),
-                        NOT_THERE_YET + pod.getKey(),
+                        PLACEHOLDER_STORE_PREFIX + pod.getKey(),
                         1,
-                        Names.address(world.key(), pod.getKey()),
+                        Names.address(observation.key(), pod.getKey()),
                         pod.getValue()));
                 places--;
             }
@@ -114,16 +114,16 @@ public final class Forecast {
         return wanted.joining(joiners);
     }
 
-    private static boolean isGivenUp(Member member, Wanted wanted) {
+    private static boolean isReplaced(Member member, DesiredRingState wanted) {
         return member.getState() == MemberState.REPLACED || wanted.replace().containsKey(member.getStoreId());
     }
 
-    private static boolean stays(Member member, Wanted wanted) {
-        return !isGivenUp(member, wanted) && !wanted.leave().contains(member.getStoreId());
+    private static boolean stays(Member member, DesiredRingState wanted) {
+        return !isReplaced(member, wanted) && !wanted.leave().contains(member.getStoreId());
     }
 
     /** Joining members that hold no partition yet are included. */
-    static List<String> joining(Ring ring, Wanted wanted) {
+    static List<String> joining(Ring ring, DesiredRingState wanted) {
         List<String> names = new ArrayList<>(ring.members().stream()
                 .filter(member -> member.getState() == MemberState.JOINING && stays(member, wanted))
                 .map(Member::getName)
@@ -134,7 +134,7 @@ public final class Forecast {
         return List.copyOf(names);
     }
 
-    static List<String> leaving(Ring ring, Wanted wanted) {
+    static List<String> leaving(Ring ring, DesiredRingState wanted) {
         return ring.members().stream()
                 .filter(member -> wanted.leave().contains(member.getStoreId()))
                 .map(Member::getName)
@@ -153,17 +153,17 @@ public final class Forecast {
     }
 
     /** Returns the known obstacles. The free space of a pod that does not exist yet cannot be checked. */
-    private static List<String> obstacles(Observation then, Ring ring, MovePlan plan, Wanted wanted) {
+    private static List<String> obstacles(Observation then, Ring ring, MovePlan plan, DesiredRingState wanted) {
         List<String> obstacles = new ArrayList<>();
         Topology topology = then.spec().topology();
         List<String> zones = topology == null ? List.of("") : topology.zones();
-        then.shape().podsByZone().keySet().stream()
+        then.layout().podsByZone().keySet().stream()
                 .filter(zone -> !zones.contains(zone))
                 .forEach(zone -> obstacles.add("spec.topology.zones does not list " + zone
                         + ", which has members; the cluster cannot be scaled until it is listed"));
         for (Member member : ring.members()) {
             boolean serves = then.isServing(member);
-            if (!serves && !isGivenUp(member, wanted)) {
+            if (!serves && !isReplaced(member, wanted)) {
                 obstacles.add(
                         member.getName()
                                 + " is not serving: its data size is estimated from other members, and no member can leave until it recovers");

@@ -24,14 +24,14 @@ import java.util.stream.Stream;
  * @param survivors members that run with their own stores
  * @param storeLost members whose pods run with a different store
  * @param unreachable members that the operator, the kubelet and all serving members have been unable to reach for
- *     {@link #SILENCE}; their volumes may be intact
+ *     {@link #MIN_UNREACHABLE_TIME}; their volumes may be intact
  * @param undecided all others: starting, briefly down, or cut off from the operator only
  */
 record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unreachable, List<Member> undecided) {
     /** Longer than a usual restart of a pod. */
-    static final Duration SILENCE = Duration.ofSeconds(30);
+    static final Duration MIN_UNREACHABLE_TIME = Duration.ofSeconds(30);
 
-    static Losses of(Observation world, Ring ring) {
+    static Losses of(Observation observation, Ring ring) {
         List<Member> survivors = new ArrayList<>();
         List<Member> storeLost = new ArrayList<>();
         List<Member> unreachable = new ArrayList<>();
@@ -40,11 +40,11 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
             if (member.getDiskGone()) {
                 continue;
             }
-            if (world.report(member).filter(NodeReport::takesRings).isPresent()) {
+            if (observation.report(member).filter(NodeReport::acceptsRings).isPresent()) {
                 survivors.add(member);
-            } else if (world.hasLostStore(member)) {
+            } else if (observation.hasLostStore(member)) {
                 storeLost.add(member);
-            } else if (DownMembers.isUnreachableFor(world, ring, member, SILENCE)) {
+            } else if (DownMembers.isUnreachableFor(observation, ring, member, MIN_UNREACHABLE_TIME)) {
                 unreachable.add(member);
             } else {
                 undecided.add(member);
@@ -68,34 +68,34 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
      * @param required whether the Available condition reports RecoveryRequired. That condition allows time for repair
      *     and elections, so it decides when no member is lost.
      */
-    boolean needRecovery(Observation world, Ring ring, BooleanSupplier required) {
+    boolean needRecovery(Observation observation, Ring ring, BooleanSupplier required) {
         if (survivors.isEmpty() && !unreachable.isEmpty()) {
             return false;
         }
         if (lost().isEmpty()) {
-            return health(world).values().stream()
+            return health(observation).values().stream()
                             .anyMatch(health -> !health.leaderless().isEmpty())
                     && required.getAsBoolean();
         }
         return ForcedRecovery.blocksReplacement(ring, lostStores())
-                || lost().stream().anyMatch(member -> ReplacedStores.mayHoldOnlyCopy(world, ring, member))
-                || hasGroupThatCannotElect(world)
+                || lost().stream().anyMatch(member -> ReplacedStores.mayHoldOnlyCopy(observation, ring, member))
+                || hasGroupThatCannotElect(observation)
                 || required.getAsBoolean();
     }
 
-    private boolean hasGroupThatCannotElect(Observation world) {
+    private boolean hasGroupThatCannotElect(Observation observation) {
         Set<Integer> leaderless = new HashSet<>();
         Set<Integer> incomplete = new HashSet<>();
-        health(world).values().forEach(health -> {
+        health(observation).values().forEach(health -> {
             leaderless.addAll(health.leaderless());
             incomplete.addAll(health.incomplete());
         });
         return leaderless.stream().anyMatch(incomplete::contains);
     }
 
-    ForcedRecovery.Preview preview(Observation world, Ring ring) {
+    ForcedRecovery.Preview preview(Observation observation, Ring ring) {
         Map<String, Set<Integer>> damaged = new TreeMap<>();
-        health(world).forEach((store, health) -> {
+        health(observation).forEach((store, health) -> {
             Set<Integer> partitions = new HashSet<>(health.incomplete());
             partitions.addAll(health.suspect());
             damaged.put(store, partitions);
@@ -104,19 +104,23 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
     }
 
     /** Survivors whose release would reject a ring with a recovery record. */
-    List<Member> outdated(Observation world) {
+    List<Member> outdated(Observation observation) {
         return survivors.stream()
-                .filter(member -> world.report(member)
+                .filter(member -> observation
+                        .report(member)
                         .filter(report ->
                                 report.ringEpoch() > 0 && report.health().isEmpty())
                         .isPresent())
                 .toList();
     }
 
-    private Map<String, PartitionHealth> health(Observation world) {
+    private Map<String, PartitionHealth> health(Observation observation) {
         Map<String, PartitionHealth> health = new TreeMap<>();
         for (Member member : survivors) {
-            world.report(member).flatMap(NodeReport::health).ifPresent(told -> health.put(member.getStoreId(), told));
+            observation
+                    .report(member)
+                    .flatMap(NodeReport::health)
+                    .ifPresent(reported -> health.put(member.getStoreId(), reported));
         }
         return health;
     }

@@ -5,7 +5,7 @@ import java.util.List;
 /** The progress of the ring towards the spec. */
 public sealed interface MoveProgress {
     /** The ring matches the spec. */
-    record Arrived() implements MoveProgress {}
+    record Complete() implements MoveProgress {}
 
     /** This reconciliation did not compare the ring with the spec. */
     record Unknown() implements MoveProgress {}
@@ -19,16 +19,16 @@ public sealed interface MoveProgress {
      * @param copiesLeft number of replicas that still have to be copied
      * @param bytesLeft estimated size of those replicas
      * @param waitingFor the condition that blocks the next step; empty if a step is running
-     * @param ahead the remaining membership changes
+     * @param pending the remaining membership changes
      */
-    record UnderWay(
+    record InProgress(
             String type,
             String goal,
             int partitionsMoving,
             int copiesLeft,
             long bytesLeft,
             String waitingFor,
-            Ahead ahead)
+            PendingChanges pending)
             implements MoveProgress {}
 
     /**
@@ -36,8 +36,8 @@ public sealed interface MoveProgress {
      * @param leaving members that will leave
      * @param lowestCopies the lowest replica count that any partition will have during the operation
      */
-    record Ahead(List<String> joining, List<String> leaving, int lowestCopies) {
-        public Ahead {
+    record PendingChanges(List<String> joining, List<String> leaving, int lowestCopies) {
+        public PendingChanges {
             joining = List.copyOf(joining);
             leaving = List.copyOf(leaving);
         }

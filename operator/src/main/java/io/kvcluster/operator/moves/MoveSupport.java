@@ -22,31 +22,33 @@ final class MoveSupport {
      * The member's last report decides. Without one, there are two proofs. A release without moves rejects a ring in single-leader mode
      * or with a recovery record, so it cannot take part in such a cluster. And a pod behaves like any other pod with the same image.
      */
-    static boolean isKnown(Observation world, Ring ring, Member member) {
-        Optional<NodeReport> last = world.pod(member.getName())
+    static boolean isSupportedBy(Observation observation, Ring ring, Member member) {
+        Optional<NodeReport> last = observation
+                .pod(member.getName())
                 .flatMap(PodView::state)
                 .flatMap(WatchState::report)
-                .filter(report -> report.isOf(member));
+                .filter(report -> report.hasStoreOf(member));
         if (last.isPresent()) {
-            return last.get().moves().follows();
+            return last.get().moves().supported();
         }
         if (ring.table().getMode() == Mode.SINGLE_LEADER || ring.recoveryEpoch() > 0) {
             return true;
         }
-        List<String> images = imagesOf(world, member.getName());
+        List<String> images = imagesOf(observation, member.getName());
         return !images.isEmpty()
-                && world.pods().values().stream()
+                && observation.pods().values().stream()
                         .filter(pod -> pod.report()
-                                .filter(report -> report.moves().follows())
+                                .filter(report -> report.moves().supported())
                                 .isPresent())
                         .anyMatch(pod -> images(pod.pod().getSpec()).equals(images));
     }
 
     /** A deleted pod is recreated from its StatefulSet's template. */
-    private static List<String> imagesOf(Observation world, String name) {
-        return world.pod(name)
+    private static List<String> imagesOf(Observation observation, String name) {
+        return observation
+                .pod(name)
                 .map(pod -> images(pod.pod().getSpec()))
-                .orElseGet(() -> world.statefulSets().stream()
+                .orElseGet(() -> observation.statefulSets().stream()
                         .filter(set -> Names.isPodOf(name, set.getMetadata().getName()))
                         .findFirst()
                         .map(set -> images(set.getSpec().getTemplate().getSpec()))

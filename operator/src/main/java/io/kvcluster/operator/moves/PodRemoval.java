@@ -7,7 +7,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Names;
-import io.kvcluster.operator.volumes.Claims;
+import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.DrainProof;
 import java.util.ArrayList;
@@ -26,13 +26,13 @@ public final class PodRemoval {
     public record Allowed() implements Verdict {}
 
     /** Allowed once these PVCs are labelled as drained. */
-    public record FirstMark(List<RingMoves.Mark> marks) implements Verdict {
-        public FirstMark {
+    public record MarkDrainedFirst(List<RingMoves.DrainMark> marks) implements Verdict {
+        public MarkDrainedFirst {
             marks = List.copyOf(marks);
         }
     }
 
-    public record Held(Wait reason) implements Verdict {}
+    public record Blocked(Wait reason) implements Verdict {}
 
     private PodRemoval() {}
 
@@ -40,61 +40,71 @@ public final class PodRemoval {
      * @param from the current replica count of the StatefulSet
      * @param to the target replica count
      */
-    public static Verdict of(Observation world, String statefulSet, int from, int to) {
-        List<RingMoves.Mark> marks = new ArrayList<>();
+    public static Verdict of(Observation observation, String statefulSet, int from, int to) {
+        List<RingMoves.DrainMark> marks = new ArrayList<>();
         for (int ordinal = to; ordinal < from; ordinal++) {
             String pod = Names.pod(statefulSet, ordinal);
-            Optional<String> excluded = world.pod(pod)
+            Optional<String> excluded = observation
+                    .pod(pod)
                     .flatMap(PodView::report)
                     .map(NodeReport::storeId)
-                    .filter(store ->
-                            world.ring().filter(ring -> ring.isExcluded(store)).isPresent());
+                    .filter(store -> observation
+                            .ring()
+                            .filter(ring -> ring.isExcluded(store))
+                            .isPresent());
             if (excluded.isPresent()) {
-                return new Held(DesiredMembers.excluded(world, pod, excluded.get()));
+                return new Blocked(DesiredMembers.excluded(observation, pod, excluded.get()));
             }
-            Optional<String> obstacle = obstacle(world, pod);
+            Optional<String> obstacle = obstacle(observation, pod);
             if (obstacle.isPresent()) {
-                return new Held(
+                return new Blocked(
                         new Wait(
                                 Check.POD_NOT_DRAINED,
                                 "Pod/" + pod,
                                 pod + " cannot be removed: " + obstacle.get(),
                                 "keep the pod running until it reports that it is drained, or increase spec.replicas to keep it"));
             }
-            unmarked(world, pod).ifPresent(marks::add);
+            unmarked(observation, pod).ifPresent(marks::add);
         }
-        return marks.isEmpty() ? new Allowed() : new FirstMark(marks);
+        return marks.isEmpty() ? new Allowed() : new MarkDrainedFirst(marks);
     }
 
-    private static Optional<String> obstacle(Observation world, String name) {
-        boolean member = world.ring().stream()
+    private static Optional<String> obstacle(Observation observation, String name) {
+        boolean member = observation.ring().stream()
                 .flatMap(ring -> ring.members().stream())
                 .anyMatch(each -> each.getName().equals(name));
         if (member) {
             return Optional.of("it is still a ring member");
         }
-        Optional<NodeReport> heard = world.pod(name).flatMap(PodView::report);
-        return heard.isPresent() ? obstacle(world, heard.get()) : silent(world, name);
+        Optional<NodeReport> report = observation.pod(name).flatMap(PodView::report);
+        return report.isPresent() ? obstacle(observation, report.get()) : obstacleWithoutReport(observation, name);
     }
 
     /**
      * The report's epoch needs no check. It was checked when the store left the ring, and the store has received no
      * data since.
      */
-    private static Optional<String> obstacle(Observation world, NodeReport told) {
-        if (!told.hasStore()) {
+    private static Optional<String> obstacle(Observation observation, NodeReport nodeReport) {
+        if (!nodeReport.hasStore()) {
             return Optional.of("it has not opened its store yet");
         }
-        if (world.ring().flatMap(ring -> ring.member(told.storeId())).isPresent()) {
-            return Optional.of("its store " + told.storeId() + " is a member of the ring");
+        if (observation
+                .ring()
+                .flatMap(ring -> ring.member(nodeReport.storeId()))
+                .isPresent()) {
+            return Optional.of("its store " + nodeReport.storeId() + " is a member of the ring");
         }
-        if (told.isOfNewStore()) {
+        if (nodeReport.hasNewStore()) {
             return Optional.empty();
         }
-        if (world.ring().map(Ring::clusterId).filter(told.clusterId()::equals).isEmpty()) {
+        if (observation
+                .ring()
+                .map(Ring::clusterId)
+                .filter(nodeReport.clusterId()::equals)
+                .isEmpty()) {
             return Optional.of("its data belongs to an unknown cluster");
         }
-        Optional<DrainProof> drain = told.moves().drain();
+        Optional<DrainProof> drain = nodeReport.moves().drain();
         if (drain.isEmpty()) {
             return Optional.of("it has not reported whether it is drained");
         }
@@ -109,31 +119,32 @@ public final class PodRemoval {
     }
 
     /** Decides from the PVC for a pod that does not report. A PVC without a cluster ID holds no cluster data. */
-    private static Optional<String> silent(Observation world, String pod) {
-        if (world.ring().isEmpty() && hasHistory(world)) {
+    private static Optional<String> obstacleWithoutReport(Observation observation, String pod) {
+        if (observation.ring().isEmpty() && hasHistory(observation)) {
             return Optional.of("it is unreachable and the ring is unknown");
         }
-        Optional<PersistentVolumeClaim> claim = Claims.ofPod(world, pod);
+        Optional<PersistentVolumeClaim> claim = Pvcs.ofPod(observation, pod);
         boolean needed = claim.filter(each ->
-                        Claims.clusterId(each) != null && Claims.drained(each).isEmpty())
+                        Pvcs.clusterId(each) != null && Pvcs.drained(each).isEmpty())
                 .isPresent();
         return needed
                 ? Optional.of("it is unreachable, and its volume belongs to the cluster and was not drained")
                 : Optional.empty();
     }
 
-    private static boolean hasHistory(Observation world) {
-        return world.claims().stream().anyMatch(claim -> Claims.clusterId(claim) != null)
-                || world.pods().values().stream()
+    private static boolean hasHistory(Observation observation) {
+        return observation.claims().stream().anyMatch(claim -> Pvcs.clusterId(claim) != null)
+                || observation.pods().values().stream()
                         .flatMap(pod -> StoreReports.last(pod).stream())
-                        .anyMatch(told -> !told.clusterId().isEmpty());
+                        .anyMatch(nodeReport -> !nodeReport.clusterId().isEmpty());
     }
 
-    private static Optional<RingMoves.Mark> unmarked(Observation world, String pod) {
-        return world.pod(pod)
+    private static Optional<RingMoves.DrainMark> unmarked(Observation observation, String pod) {
+        return observation
+                .pod(pod)
                 .flatMap(PodView::report)
                 .map(NodeReport::storeId)
-                .filter(storeId -> !Claims.isDrained(world, pod, storeId))
-                .flatMap(storeId -> RingMoves.mark(world, pod, storeId));
+                .filter(storeId -> !Pvcs.isDrained(observation, pod, storeId))
+                .flatMap(storeId -> RingMoves.mark(observation, pod, storeId));
     }
 }

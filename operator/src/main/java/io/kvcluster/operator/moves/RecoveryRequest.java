@@ -36,24 +36,24 @@ public final class RecoveryRequest {
     /** @param annotation the value that replaces the confirmation */
     public record Refuse(String confirmation, String annotation) implements Decision {}
 
-    private final Observation world;
+    private final Observation observation;
     private final Ring ring;
     private final Losses losses;
     private final boolean needed;
     private final List<Wait> waits;
 
-    private RecoveryRequest(Observation world, Ring ring, BooleanSupplier required, List<Wait> waits) {
-        this.world = world;
+    private RecoveryRequest(Observation observation, Ring ring, BooleanSupplier required, List<Wait> waits) {
+        this.observation = observation;
         this.ring = ring;
-        this.losses = Losses.of(world, ring);
-        this.needed = losses.needRecovery(world, ring, required);
+        this.losses = Losses.of(observation, ring);
+        this.needed = losses.needRecovery(observation, ring, required);
         this.waits = waits;
     }
 
     /** @param required whether the Available condition reports RecoveryRequired */
-    public static Decision decide(Observation world, Ring ring, BooleanSupplier required, List<Wait> waits) {
-        RecoveryRequest request = new RecoveryRequest(world, ring, required, waits);
-        Map<String, String> annotations = world.cluster().getMetadata().getAnnotations();
+    public static Decision decide(Observation observation, Ring ring, BooleanSupplier required, List<Wait> waits) {
+        RecoveryRequest request = new RecoveryRequest(observation, ring, required, waits);
+        Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
         String value = annotations == null ? null : annotations.get(Labels.FORCE_RECOVERY);
         Decision decision = value == null ? new None() : request.evaluate(value);
         if (!(decision instanceof Apply)) {
@@ -63,12 +63,13 @@ public final class RecoveryRequest {
     }
 
     /** Returns a remedy suffix for waits that never end after a permanent loss. */
-    public static String hint(Observation world) {
-        return "if a majority of the members or of a partition's replicas is permanently lost: " + command(world);
+    public static String hint(Observation observation) {
+        return "if a majority of the members or of a partition's replicas is permanently lost: " + command(observation);
     }
 
-    private static String command(Observation world) {
-        return "kubectl kv recover " + world.key().name() + " -n " + world.key().namespace();
+    private static String command(Observation observation) {
+        return "kubectl kv recover " + observation.key().name() + " -n "
+                + observation.key().namespace();
     }
 
     private void offer() {
@@ -81,15 +82,15 @@ public final class RecoveryRequest {
                 Check.RECOVERY_AVAILABLE,
                 annotation,
                 summary(),
-                "restore the missing members if you can. Otherwise preview the recovery with " + command(world)
+                "restore the missing members if you can. Otherwise preview the recovery with " + command(observation)
                         + ", and accept the loss with: kubectl annotate --overwrite kvc "
-                        + world.key().name() + " -n "
-                        + world.key().namespace() + " " + annotation));
+                        + observation.key().name() + " -n "
+                        + observation.key().namespace() + " " + annotation));
         waits.removeIf(wait -> wait.check() == Check.REPLACEMENTS_LIMITED); // waiting for the limit would not help
     }
 
     private String summary() {
-        return RecoveryText.of(losses, losses.preview(world, ring));
+        return RecoveryText.of(losses, losses.preview(observation, ring));
     }
 
     private Decision evaluate(String value) {
@@ -97,7 +98,7 @@ public final class RecoveryRequest {
             warn(
                     Check.RECOVERY_REFUSED,
                     value.substring(REFUSED.length()),
-                    "run " + command(world) + " for the current state, or remove the annotation: " + removal());
+                    "run " + command(observation) + " for the current state, or remove the annotation: " + removal());
             return new None();
         }
         Optional<Confirmation> parsed = Confirmation.parse(value);
@@ -121,7 +122,7 @@ public final class RecoveryRequest {
         }
         if (!needed) {
             boolean reachable = ring.members().stream()
-                    .anyMatch(member -> world.report(member).isPresent());
+                    .anyMatch(member -> observation.report(member).isPresent());
             return Optional.of(reachable ? "the cluster needs no forced recovery" : "no member is reachable");
         }
         if (confirmation.members().isEmpty()) {
@@ -139,7 +140,7 @@ public final class RecoveryRequest {
         if (!losses.undecided().isEmpty()) {
             return whileUndecided(value);
         }
-        List<Member> outdated = losses.outdated(world);
+        List<Member> outdated = losses.outdated(observation);
         if (!outdated.isEmpty()) {
             warn(
                     Check.RECOVERY_HELD,
@@ -159,13 +160,15 @@ public final class RecoveryRequest {
     private Decision whileUndecided(String value) {
         String names = RecoveryText.names(losses.undecided());
         boolean connecting = losses.undecided().stream()
-                .allMatch(member ->
-                        world.pod(member.getName()).filter(PodView::isUndecided).isPresent());
-        if (DownMembers.hasListened(world) && !connecting) {
+                .allMatch(member -> observation
+                        .pod(member.getName())
+                        .filter(PodView::isLivenessUnknown)
+                        .isPresent());
+        if (DownMembers.hasWatchedLongEnough(observation) && !connecting) {
             return refuse(
                     value,
-                    "these members are neither serving nor unreachable for " + Losses.SILENCE.toSeconds() + "s: "
-                            + names);
+                    "these members are neither serving nor unreachable for " + Losses.MIN_UNREACHABLE_TIME.toSeconds()
+                            + "s: " + names);
         }
         warn(
                 Check.RECOVERY_HELD,
@@ -184,7 +187,7 @@ public final class RecoveryRequest {
     }
 
     private String removal() {
-        return "kubectl annotate kvc " + world.key().name() + " -n "
-                + world.key().namespace() + " " + Labels.FORCE_RECOVERY + "-";
+        return "kubectl annotate kvc " + observation.key().name() + " -n "
+                + observation.key().namespace() + " " + Labels.FORCE_RECOVERY + "-";
     }
 }

@@ -5,16 +5,17 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.DesiredRingState;
+import io.kvcluster.ring.change.MemberReports;
 import io.kvcluster.ring.change.MovePlan;
-import io.kvcluster.ring.change.Reports;
-import io.kvcluster.ring.change.Wanted;
 import java.util.List;
 
 /** Calculates the data that still has to move until the ring matches the spec. */
 final class RemainingMoves {
     private RemainingMoves() {}
 
-    static MoveProgress.UnderWay left(Observation world, Ring ring, Wanted wanted, Reports reports, String waitingFor) {
+    static MoveProgress.InProgress calculate(
+            Observation observation, Ring ring, DesiredRingState wanted, MemberReports reports, String waitingFor) {
         List<Integer> moving = ring.moving();
         int copies = 0;
         long bytes = 0;
@@ -22,20 +23,20 @@ final class RemainingMoves {
             if (ring.move(p).getPhase() == MovePhase.COPY) {
                 int joining = joining(ring, p);
                 copies += joining;
-                bytes += joining * MovePlan.bytesOf(ring, reports, p);
+                bytes += joining * MovePlan.estimateReplicaBytes(ring, reports, p);
             }
         }
-        Wanted all = Forecast.withThoseToCome(world, ring, wanted);
+        DesiredRingState all = Forecast.withFutureMembers(observation, ring, wanted);
         int lowest = Forecast.lowestCopies(ring);
         if (MovePlan.of(ring, all, reports) instanceof MovePlan.Result.Possible possible) {
             copies += possible.plan().copies();
             bytes += possible.plan().bytes();
             lowest = possible.plan().lowestCopies();
         }
-        MoveProgress.Ahead ahead =
-                new MoveProgress.Ahead(Forecast.joining(ring, all), Forecast.leaving(ring, all), lowest);
-        return new MoveProgress.UnderWay(
-                type(world, ring), goal(world), moving.size(), copies, bytes, waitingFor, ahead);
+        MoveProgress.PendingChanges ahead =
+                new MoveProgress.PendingChanges(Forecast.joining(ring, all), Forecast.leaving(ring, all), lowest);
+        return new MoveProgress.InProgress(
+                type(observation, ring), goal(observation), moving.size(), copies, bytes, waitingFor, ahead);
     }
 
     private static int joining(Ring ring, int partition) {
@@ -44,14 +45,14 @@ final class RemainingMoves {
                 .count();
     }
 
-    private static String type(Observation world, Ring ring) {
-        if (!ReplacedStores.isNobody(world, ring)) {
+    private static String type(Observation observation, Ring ring) {
+        if (!ReplacedStores.hasNoReplacement(observation, ring)) {
             return "Replace";
         }
         long staying = ring.members().stream()
                 .filter(member -> member.getState() == MemberState.NORMAL || member.getState() == MemberState.JOINING)
                 .count();
-        int wanted = world.shape().members();
+        int wanted = observation.layout().members();
         if (staying > wanted || has(ring, MemberState.LEAVING)) {
             return "ScaleDown";
         }
@@ -60,13 +61,13 @@ final class RemainingMoves {
         }
         boolean otherCopies = ring.table().getPartitionsList().stream()
                 .anyMatch(partition ->
-                        partition.getReplicasCount() != world.spec().replicationFactor());
+                        partition.getReplicasCount() != observation.spec().replicationFactor());
         boolean otherQuorums = ring.table().getPartitionsList().stream()
-                .anyMatch(partition -> partition.getRead() != world.spec().readQuorum()
-                        || partition.getWrite() != world.spec().writeQuorum());
+                .anyMatch(partition -> partition.getRead() != observation.spec().readQuorum()
+                        || partition.getWrite() != observation.spec().writeQuorum());
         boolean otherMode = ring.table().getPartitionsList().stream()
-                .anyMatch(
-                        partition -> partition.getSingleLeader() != world.spec().ledByOne());
+                .anyMatch(partition ->
+                        partition.getSingleLeader() != observation.spec().ledByOne());
         if (otherCopies) {
             return "ChangeCopies";
         }
@@ -78,9 +79,10 @@ final class RemainingMoves {
     }
 
     /** <b>Must</b> keep its format: the text is stored in the status and compared to identify the running operation. */
-    static String goal(Observation world) {
-        return world.shape().members() + " members, " + world.spec().replicationFactor() + " copies, quorums "
-                + world.spec().readQuorum() + "/" + world.spec().writeQuorum()
-                + (world.spec().ledByOne() ? ", a single leader" : "");
+    static String goal(Observation observation) {
+        return observation.layout().members() + " members, "
+                + observation.spec().replicationFactor() + " copies, quorums "
+                + observation.spec().readQuorum() + "/" + observation.spec().writeQuorum()
+                + (observation.spec().ledByOne() ? ", a single leader" : "");
     }
 }

@@ -6,7 +6,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
-import io.kvcluster.operator.volumes.Claims;
+import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
@@ -38,37 +38,37 @@ public final class ReplacedStores {
     private ReplacedStores() {}
 
     /** Returns the store IDs to replace, each mapped to whether its disk is known to be lost. */
-    static Map<String, Boolean> of(Observation world, Ring ring, List<Wait> waits) {
+    static Map<String, Boolean> of(Observation observation, Ring ring, List<Wait> waits) {
         Map<String, Boolean> gone = new TreeMap<>();
         int budget = Math.max(1, ring.members().size() / 10)
-                - recent(world.ringMap(), world.now()).size();
+                - recentReplacements(observation.ringMap(), observation.now()).size();
         for (Member member : ring.members()) {
-            boolean replaceable = isReplaceable(world, member);
-            boolean due = replaceable || DownMembers.isDue(world, ring, member);
+            boolean replaceable = isReplaceable(observation, member);
+            boolean due = replaceable || DownMembers.isDue(observation, ring, member);
             if (member.getState() == MemberState.REPLACED) {
-                boolean known = member.getDiskGone() || isSaidByHuman(world, member);
-                if (!known && isOnOtherClaim(world, member)) {
-                    known = !holdsForOnlyCopy(world, ring, member, waits);
+                boolean known = member.getDiskGone() || isConfirmedLost(observation, member);
+                if (!known && isOnOtherClaim(observation, member)) {
+                    known = !waitsForOnlyCopy(observation, ring, member, waits);
                 }
-                if (known || world.report(member).isEmpty()) {
+                if (known || observation.report(member).isEmpty()) {
                     gone.put(member.getStoreId(), known);
                 }
-            } else if (isSaidByHuman(world, member)) {
+            } else if (isConfirmedLost(observation, member)) {
                 gone.put(member.getStoreId(), true);
-            } else if (replaceable && holdsForOnlyCopy(world, ring, member, waits)) {
+            } else if (replaceable && waitsForOnlyCopy(observation, ring, member, waits)) {
                 continue;
             } else if (due && (budget > 0 || isRebuilding(ring))) {
                 budget--;
                 gone.put(member.getStoreId(), replaceable);
             } else if (due) {
-                waits.add(limited(world, member, replaceable));
+                waits.add(limited(observation, member, replaceable));
             }
         }
         return gone;
     }
 
-    private static boolean holdsForOnlyCopy(Observation world, Ring ring, Member member, List<Wait> waits) {
-        if (!mayHoldOnlyCopy(world, ring, member)) {
+    private static boolean waitsForOnlyCopy(Observation observation, Ring ring, Member member, List<Wait> waits) {
+        if (!mayHoldOnlyCopy(observation, ring, member)) {
             return false;
         }
         waits.add(new Wait(
@@ -78,19 +78,20 @@ public final class ReplacedStores {
                         + " and may have been the leader. With quorums.write 1, acknowledged writes may exist only on that store,"
                         + " so it is not replaced automatically",
                 "restore its volume; or accept the loss with kubectl kv recover "
-                        + world.key().name()
-                        + ", or with kubectl annotate kvc " + world.key().name() + " " + Labels.REPLACE_STORE + "="
+                        + observation.key().name()
+                        + ", or with kubectl annotate kvc " + observation.key().name() + " " + Labels.REPLACE_STORE
+                        + "="
                         + member.getStoreId()));
         return true;
     }
 
     /** A single leader with write quorum 1 acknowledges writes alone. If another live member leads, that member has them all. */
-    static boolean mayHoldOnlyCopy(Observation world, Ring ring, Member member) {
+    static boolean mayHoldOnlyCopy(Observation observation, Ring ring, Member member) {
         return IntStream.range(0, ring.partitions())
                 .filter(p -> ring.hasSingleLeader(p) && ring.write(p) == 1 && ring.isReplica(p, member.getStoreId()))
                 .anyMatch(p -> ring.holders(p).stream()
-                        .flatMap(other -> world.report(other).stream())
-                        .noneMatch(report -> report.load().led().containsKey(p)));
+                        .flatMap(other -> observation.report(other).stream())
+                        .noneMatch(report -> report.load().ledGroups().containsKey(p)));
     }
 
     /** The rebuild after a forced recovery has not finished. The hourly limit does not apply to it. */
@@ -99,23 +100,23 @@ public final class ReplacedStores {
     }
 
     /** Returns whether no replacement is in progress or due. */
-    static boolean isNobody(Observation world, Ring ring) {
+    static boolean hasNoReplacement(Observation observation, Ring ring) {
         return ring.members().stream()
                 .noneMatch(member -> member.getState() == MemberState.REPLACED
-                        || isReplaceable(world, member)
-                        || DownMembers.isDue(world, ring, member)
-                        || isSaidByHuman(world, member));
+                        || isReplaceable(observation, member)
+                        || DownMembers.isDue(observation, ring, member)
+                        || isConfirmedLost(observation, member));
     }
 
     /** Returns whether the member's pod runs with a different store on a new PVC. */
-    public static boolean isReplaceable(Observation world, Member member) {
-        return member.getState() != MemberState.REPLACED && isOnOtherClaim(world, member);
+    public static boolean isReplaceable(Observation observation, Member member) {
+        return member.getState() != MemberState.REPLACED && isOnOtherClaim(observation, member);
     }
 
-    private static boolean isOnOtherClaim(Observation world, Member member) {
-        return world.hasLostStore(member)
-                && Claims.ofPod(world, member.getName())
-                        .filter(claim -> Claims.clusterId(claim) == null)
+    private static boolean isOnOtherClaim(Observation observation, Member member) {
+        return observation.hasLostStore(member)
+                && Pvcs.ofPod(observation, member.getName())
+                        .filter(claim -> Pvcs.clusterId(claim) == null)
                         .isPresent();
     }
 
@@ -123,15 +124,18 @@ public final class ReplacedStores {
      * Returns whether an administrator named the store in the replace-store annotation. The annotation is ignored if
      * the store reports or its liveness is still unknown.
      */
-    private static boolean isSaidByHuman(Observation world, Member member) {
-        Map<String, String> annotations = world.cluster().getMetadata().getAnnotations();
+    private static boolean isConfirmedLost(Observation observation, Member member) {
+        Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
         return annotations != null
                 && member.getStoreId().equals(annotations.get(Labels.REPLACE_STORE))
-                && world.report(member).isEmpty()
-                && world.pod(member.getName()).filter(PodView::isUndecided).isEmpty();
+                && observation.report(member).isEmpty()
+                && observation
+                        .pod(member.getName())
+                        .filter(PodView::isLivenessUnknown)
+                        .isEmpty();
     }
 
-    private static Wait limited(Observation world, Member member, boolean otherDisk) {
+    private static Wait limited(Observation observation, Member member, boolean otherDisk) {
         return new Wait(
                 Check.REPLACEMENTS_LIMITED,
                 "Pod/" + member.getName(),
@@ -139,48 +143,49 @@ public final class ReplacedStores {
                         + (otherDisk ? " has a new volume" : " has been down for longer than spec.healing.replaceAfter")
                         + ", but its replacement is delayed because the hourly limit (10% of members, at least one) has been reached",
                 "wait until an hour after the last replacement, or replace this store now: kubectl annotate --overwrite kvc "
-                        + world.key().name() + " -n " + world.key().namespace() + " "
+                        + observation.key().name() + " -n " + observation.key().namespace() + " "
                         + Labels.REPLACE_STORE + "=" + member.getStoreId());
     }
 
     /** Returns the updated replacement-times annotation, or empty if the next ring starts no replacement. */
-    public static Optional<String> times(Observation world, Ring next) {
+    public static Optional<String> replacementTimes(Observation observation, Ring next) {
         long more = next.members().stream()
-                .filter(member -> member.getState() == MemberState.REPLACED && !wasGivenUp(world, member))
+                .filter(member -> member.getState() == MemberState.REPLACED && !wasReplaced(observation, member))
                 .filter(member -> !next.isExcluded(member.getStoreId()))
                 .count();
         if (more == 0) {
             return Optional.empty();
         }
-        List<String> times = new ArrayList<>(recent(world.ringMap(), world.now()));
+        List<String> times = new ArrayList<>(recentReplacements(observation.ringMap(), observation.now()));
         for (long i = 0; i < more; i++) {
-            times.add(world.now().toString());
+            times.add(observation.now().toString());
         }
         return Optional.of(String.join(",", times));
     }
 
-    private static boolean wasGivenUp(Observation world, Member member) {
-        return world.ring()
+    private static boolean wasReplaced(Observation observation, Member member) {
+        return observation
+                .ring()
                 .flatMap(ring -> ring.member(member.getStoreId()))
                 .filter(before -> before.getState() == MemberState.REPLACED)
                 .isPresent();
     }
 
     /** Returns the replacement times within the last hour. An unparsable time counts as recent. */
-    private static List<String> recent(Optional<ConfigMap> map, Instant now) {
+    private static List<String> recentReplacements(Optional<ConfigMap> map, Instant now) {
         String text = map.map(each -> each.getMetadata().getAnnotations())
-                .map(annotations -> annotations.get(Labels.GIVEN_UP))
+                .map(annotations -> annotations.get(Labels.REPLACEMENT_TIMES))
                 .orElse("");
         List<String> recent = new ArrayList<>();
         for (String time : text.split(",")) {
-            if (!time.isBlank() && !isOver(time, now)) {
+            if (!time.isBlank() && !isOutsideWindow(time, now)) {
                 recent.add(time);
             }
         }
         return recent;
     }
 
-    private static boolean isOver(String time, Instant now) {
+    private static boolean isOutsideWindow(String time, Instant now) {
         try {
             return Instant.parse(time).plus(WINDOW).isBefore(now);
         } catch (DateTimeParseException _) {

@@ -7,15 +7,15 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Names;
-import io.kvcluster.operator.volumes.Claims;
+import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.DesiredRingState;
 import io.kvcluster.ring.change.DrainProof;
-import io.kvcluster.ring.change.Pace;
-import io.kvcluster.ring.change.Reports;
+import io.kvcluster.ring.change.MemberReports;
+import io.kvcluster.ring.change.MoveLimits;
 import io.kvcluster.ring.change.RingMachine;
-import io.kvcluster.ring.change.Wanted;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,16 +26,16 @@ import java.util.Optional;
  * stores' reports (ADR 19). All progress is stored in the ring.
  *
  * <p>Removing a member is always the last step, so its drain report refers to a ring in which all moves are complete.
- * The report is first recorded on the member's PVC ({@link Mark}) so that it survives a pod or operator crash.
+ * The report is first recorded on the member's PVC ({@link DrainMark}) so that it survives a pod or operator crash.
  */
 public final class RingMoves {
-    private static final int SENTENCES = 3;
+    private static final int MAX_LISTED_STEPS = 3;
 
     /**
      * @param next the ring to write now, if any
      * @param marks PVCs that must be labelled as drained before their members can be removed
      */
-    public record Decision(Optional<Next> next, List<Mark> marks, List<Wait> waits, MoveProgress progress) {
+    public record Decision(Optional<Next> next, List<DrainMark> marks, List<Wait> waits, MoveProgress progress) {
         public Decision {
             marks = List.copyOf(marks);
             waits = List.copyOf(waits);
@@ -51,42 +51,43 @@ public final class RingMoves {
     public record Next(Ring ring, String change, boolean routine) {}
 
     /** A PVC to label with the ID of its drained store. */
-    public record Mark(String claim, String uid, String storeId) {}
+    public record DrainMark(String claim, String uid, String storeId) {}
 
-    private final Observation world;
+    private final Observation observation;
     private final Ring ring;
     private final List<Wait> waits = new ArrayList<>();
-    private final List<Mark> marks = new ArrayList<>();
+    private final List<DrainMark> marks = new ArrayList<>();
 
-    private RingMoves(Observation world, Ring ring) {
-        this.world = world;
+    private RingMoves(Observation observation, Ring ring) {
+        this.observation = observation;
         this.ring = ring;
     }
 
-    public static Decision decide(Observation world, Ring ring) {
-        return new RingMoves(world, ring).decide();
+    public static Decision decide(Observation observation, Ring ring) {
+        return new RingMoves(observation, ring).decide();
     }
 
     private Decision decide() {
-        boolean asAsked = DesiredMembers.isFulfilled(world, ring);
-        waits.addAll(DownMembers.nowhere(world, ring));
-        if (asAsked && !isUnderWay()) {
-            return new Decision(Optional.empty(), List.of(), waits, new MoveProgress.Arrived());
+        boolean matchesSpec = DesiredMembers.isFulfilled(observation, ring);
+        waits.addAll(DownMembers.blockedReplacements(observation, ring));
+        if (matchesSpec && !isOperationInProgress()) {
+            return new Decision(Optional.empty(), List.of(), waits, new MoveProgress.Complete());
         }
-        Optional<Wait> twins = StoreReports.twins(world);
+        Optional<Wait> twins = StoreReports.duplicateStores(observation);
         if (twins.isPresent()) {
             return new Decision(Optional.empty(), List.of(), twins.stream().toList(), new MoveProgress.Unknown());
         }
-        Reports reports = StoreReports.of(world);
-        DesiredMembers desired = DesiredMembers.of(world, ring, reports);
+        MemberReports reports = StoreReports.of(observation);
+        DesiredMembers desired = DesiredMembers.of(observation, ring, reports);
         waits.addAll(desired.waits());
-        RingMachine.Next made = desired.asksNothingOf(ring, world.spec()) && !isUnderWay()
+        RingMachine.MachineResult made = desired.requiresNoChange(ring, observation.spec()) && !isOperationInProgress()
                 ? new RingMachine.Settled()
-                : made(desired, reports);
+                : runMachine(desired, reports);
         Optional<Next> next = next(made);
-        MoveProgress progress = asAsked && made instanceof RingMachine.Settled
-                ? new MoveProgress.Arrived()
-                : RemainingMoves.left(world, ring, desired.wanted(), reports, next.isPresent() ? "" : waitingFor(made));
+        MoveProgress progress = matchesSpec && made instanceof RingMachine.Settled
+                ? new MoveProgress.Complete()
+                : RemainingMoves.calculate(
+                        observation, ring, desired.wanted(), reports, next.isPresent() ? "" : waitingFor(made));
         return new Decision(next, marks, waits, progress);
     }
 
@@ -94,51 +95,53 @@ public final class RingMoves {
      * An operation continues until the placement is balanced, even if the spec was reverted partway. A settled cluster
      * is never rebalanced merely because the placement algorithm would now choose differently.
      */
-    private boolean isUnderWay() {
-        KvClusterStatus status = world.cluster().getStatus();
+    private boolean isOperationInProgress() {
+        KvClusterStatus status = observation.cluster().getStatus();
         return status != null && status.operation() != null;
     }
 
     /** Tries the steps that keep leaving members in the ring first, and only then their removal. */
-    private RingMachine.Next made(DesiredMembers desired, Reports reports) {
-        Wanted wanted = desired.wanted();
-        RingMachine.Next made = RingMachine.next(ring, wanted, reports, Pace.defaults());
+    private RingMachine.MachineResult runMachine(DesiredMembers desired, MemberReports reports) {
+        DesiredRingState wanted = desired.wanted();
+        RingMachine.MachineResult made = RingMachine.next(ring, wanted, reports, MoveLimits.defaults());
         return made instanceof RingMachine.Waiting
-                ? RingMachine.next(ring, wanted.drained(proofs(wanted)), reports, Pace.defaults())
+                ? RingMachine.next(ring, wanted.withDrainProofs(proofs(wanted)), reports, MoveLimits.defaults())
                 : made;
     }
 
     /** Returns the drain reports of leaving members. A complete drain is withheld until it is recorded on the PVC. */
-    private List<DrainProof> proofs(Wanted wanted) {
+    private List<DrainProof> proofs(DesiredRingState wanted) {
         List<DrainProof> proofs = new ArrayList<>();
         for (Member member : ring.members()) {
-            Optional<DrainProof> proof = world.report(member)
-                    .flatMap(told -> told.moves().drain())
+            Optional<DrainProof> proof = observation
+                    .report(member)
+                    .flatMap(nodeReport -> nodeReport.moves().drain())
                     .filter(_ -> member.getState() == MemberState.LEAVING
                             && wanted.leave().contains(member.getStoreId()));
             if (proof.isEmpty()) {
                 continue;
             }
-            if (proof.get().obstacle(ring, member).isPresent()
-                    || Claims.isDrained(world, member.getName(), member.getStoreId())) {
+            if (proof.get().rejectionReason(ring, member).isPresent()
+                    || Pvcs.isDrained(observation, member.getName(), member.getStoreId())) {
                 proofs.add(proof.get());
             } else {
-                mark(world, member.getName(), member.getStoreId()).ifPresent(marks::add);
+                mark(observation, member.getName(), member.getStoreId()).ifPresent(marks::add);
             }
         }
         return proofs;
     }
 
-    static Optional<Mark> mark(Observation world, String pod, String storeId) {
-        return Claims.ofPod(world, pod)
-                .map(claim -> new Mark(Names.claim(pod), claim.getMetadata().getUid(), storeId));
+    static Optional<DrainMark> mark(Observation observation, String pod, String storeId) {
+        return Pvcs.ofPod(observation, pod)
+                .map(claim ->
+                        new DrainMark(Names.claim(pod), claim.getMetadata().getUid(), storeId));
     }
 
-    private Optional<Next> next(RingMachine.Next made) {
+    private Optional<Next> next(RingMachine.MachineResult made) {
         return switch (made) {
             case RingMachine.Settled() -> Optional.empty();
             case RingMachine.Waiting(List<RingMachine.Wait> why) -> {
-                tell(why);
+                addWaits(why);
                 yield Optional.empty();
             }
             case RingMachine.Refused(List<String> problems) -> {
@@ -150,18 +153,18 @@ public final class RingMoves {
                 yield Optional.empty();
             }
             case RingMachine.Changed changed -> {
-                tell(changed.waits());
-                yield ifFollowed(changed);
+                addWaits(changed.waits());
+                yield ifMovesSupported(changed);
             }
         };
     }
 
-    private Optional<Next> ifFollowed(RingMachine.Changed changed) {
-        Optional<Wait> deaf = moves(changed.ring()) || somebodyJoins(changed.ring())
-                ? somebodyDoesNotFollow(changed.ring())
+    private Optional<Next> ifMovesSupported(RingMachine.Changed changed) {
+        Optional<Wait> unsupported = moves(changed.ring()) || addsMember(changed.ring())
+                ? checkMoveSupport(changed.ring())
                 : Optional.empty();
-        if (deaf.isPresent()) {
-            waits.add(deaf.get());
+        if (unsupported.isPresent()) {
+            waits.add(unsupported.get());
             return Optional.empty();
         }
         return Optional.of(new Next(changed.ring(), shortened(changed.steps()), changed.sameMembers()));
@@ -172,29 +175,29 @@ public final class RingMoves {
      * starts until every member, reachable or not, is known to support moves, and none continues if a serving member
      * does not. Replaced members and stores whose PVC was deleted are exempt because they never write again.
      */
-    private Optional<Wait> somebodyDoesNotFollow(Ring next) {
+    private Optional<Wait> checkMoveSupport(Ring next) {
         boolean begun = moves(ring);
         return ring.members().stream()
                 .filter(member -> next.member(member.getStoreId())
                         .filter(then -> then.getState() != MemberState.REPLACED)
                         .isPresent())
-                .filter(member -> !ReplacedStores.isReplaceable(world, member))
-                .filter(member -> !(begun && isSilent(member)) && !MoveSupport.isKnown(world, ring, member))
+                .filter(member -> !ReplacedStores.isReplaceable(observation, member))
+                .filter(member -> !(begun && isSilent(member)) && !MoveSupport.isSupportedBy(observation, ring, member))
                 .findFirst()
-                .map(member -> doesNotFollow(member.getName()));
+                .map(member -> movesUnsupported(member.getName()));
     }
 
     /** Returns whether the next ring adds a member, which implies moves. */
-    private boolean somebodyJoins(Ring next) {
+    private boolean addsMember(Ring next) {
         return next.members().stream()
                 .anyMatch(member -> ring.member(member.getStoreId()).isEmpty());
     }
 
     private boolean isSilent(Member member) {
-        return world.report(member).filter(NodeReport::isServing).isEmpty();
+        return observation.report(member).filter(NodeReport::isServing).isEmpty();
     }
 
-    static Wait doesNotFollow(String pod) {
+    static Wait movesUnsupported(String pod) {
         return new Wait(
                 Check.MOVES_NOT_FOLLOWED,
                 "Pod/" + pod,
@@ -207,15 +210,15 @@ public final class RingMoves {
      * Adds waits for members and for the placement. Waits of partitions, and of members that are still draining, appear
      * in the progress instead.
      */
-    private void tell(List<RingMachine.Wait> why) {
+    private void addWaits(List<RingMachine.Wait> why) {
         for (RingMachine.Wait wait : why) {
             switch (wait) {
                 case RingMachine.PartitionWait _ -> {}
                 case RingMachine.PlacementWait(String reason) ->
                     waits.add(new Wait(Check.NO_PLACEMENT, cluster(), reason, placementRemedy()));
                 case RingMachine.MemberWait(String member, String reason) -> {
-                    if (!stillGives(member)) {
-                        waits.add(held(member, reason));
+                    if (!isStillDraining(member)) {
+                        waits.add(memberWait(member, reason));
                     }
                 }
             }
@@ -228,16 +231,17 @@ public final class RingMoves {
                 : "correct the spec";
     }
 
-    private Wait held(String pod, String why) {
-        boolean heard = world.pod(pod).flatMap(PodView::report).isPresent();
+    private Wait memberWait(String pod, String why) {
+        boolean reachable = observation.pod(pod).flatMap(PodView::report).isPresent();
         return new Wait(
                 Check.MEMBER_HELD,
                 "Pod/" + pod,
-                pod + " " + why + (heard ? "" : "; " + pod + " is unreachable"),
-                "restore the missing members, or revert the spec to cancel the change; " + RecoveryRequest.hint(world));
+                pod + " " + why + (reachable ? "" : "; " + pod + " is unreachable"),
+                "restore the missing members, or revert the spec to cancel the change; "
+                        + RecoveryRequest.hint(observation));
     }
 
-    private boolean stillGives(String pod) {
+    private boolean isStillDraining(String pod) {
         return ring.members().stream()
                 .anyMatch(member -> member.getName().equals(pod)
                         && member.getState() == MemberState.LEAVING
@@ -245,31 +249,31 @@ public final class RingMoves {
     }
 
     /** Returns the condition that blocks a running move or, failing that, the first pending one. */
-    private String waitingFor(RingMachine.Next made) {
+    private String waitingFor(RingMachine.MachineResult made) {
         if (!(made instanceof RingMachine.Waiting(List<RingMachine.Wait> why))) {
             return firstOf(waits);
         }
         return why.stream()
-                .min(Comparator.comparing(wait -> !isOfMove(wait)))
-                .map(wait -> wait.about() + ": " + wait.why())
+                .min(Comparator.comparing(wait -> !concernsRunningMove(wait)))
+                .map(wait -> wait.subject() + ": " + wait.reason())
                 .orElse("");
     }
 
-    private boolean isOfMove(RingMachine.Wait wait) {
+    private boolean concernsRunningMove(RingMachine.Wait wait) {
         return wait instanceof RingMachine.PartitionWait about && ring.moves(about.partition());
     }
 
     private static String firstOf(List<Wait> waits) {
-        return waits.stream().findFirst().map(Wait::why).orElse("");
+        return waits.stream().findFirst().map(Wait::message).orElse("");
     }
 
     /** Returns the PVCs that are labelled as drained although their member is not leaving. */
-    public static List<Mark> staleMarks(Observation world, Ring ring) {
+    public static List<DrainMark> staleMarks(Observation observation, Ring ring) {
         return ring.members().stream()
                 .filter(member -> member.getState() != MemberState.LEAVING)
-                .flatMap(member -> Claims.ofPod(world, member.getName()).stream())
-                .flatMap(claim -> Claims.drained(claim).stream()
-                        .map(store -> new Mark(
+                .flatMap(member -> Pvcs.ofPod(observation, member.getName()).stream())
+                .flatMap(claim -> Pvcs.drained(claim).stream()
+                        .map(store -> new DrainMark(
                                 claim.getMetadata().getName(),
                                 claim.getMetadata().getUid(),
                                 store)))
@@ -278,7 +282,7 @@ public final class RingMoves {
     }
 
     private String cluster() {
-        return "KvCluster/" + world.key().name();
+        return "KvCluster/" + observation.key().name();
     }
 
     private static boolean moves(Ring ring) {
@@ -286,8 +290,9 @@ public final class RingMoves {
     }
 
     private static String shortened(List<String> steps) {
-        return steps.size() <= SENTENCES
+        return steps.size() <= MAX_LISTED_STEPS
                 ? String.join(", ", steps)
-                : String.join(", ", steps.subList(0, SENTENCES)) + " and " + (steps.size() - SENTENCES) + " more";
+                : String.join(", ", steps.subList(0, MAX_LISTED_STEPS)) + " and " + (steps.size() - MAX_LISTED_STEPS)
+                        + " more";
     }
 }

@@ -6,7 +6,7 @@ import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.ring.change.Reports;
+import io.kvcluster.ring.change.MemberReports;
 import io.kvcluster.ring.change.StoreReport;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,22 +22,22 @@ import java.util.TreeMap;
  */
 final class StoreReports {
     /** A node that is not serving has not verified its partitions, so it counts as having one suspect partition. */
-    private static final int NOT_KNOWN_TO_BE_SOUND = 1;
+    private static final int ASSUMED_SUSPECT_PARTITIONS = 1;
 
     private StoreReports() {}
 
-    static Reports of(Observation world) {
+    static MemberReports of(Observation observation) {
         List<StoreReport> reports = new ArrayList<>();
-        new TreeMap<>(world.pods())
+        new TreeMap<>(observation.pods())
                 .values()
                 .forEach(pod -> last(pod).ifPresent(report -> reports.add(storeReport(pod, report))));
-        return new Reports(reports);
+        return new MemberReports(reports);
     }
 
     /** Returns a wait if two pods have the same store ID. Their reports are ambiguous, so no decision may use them. */
-    static Optional<Wait> twins(Observation world) {
+    static Optional<Wait> duplicateStores(Observation observation) {
         Map<String, String> podByStore = new HashMap<>();
-        for (Map.Entry<String, PodView> pod : new TreeMap<>(world.pods()).entrySet()) {
+        for (Map.Entry<String, PodView> pod : new TreeMap<>(observation.pods()).entrySet()) {
             Optional<String> store = last(pod.getValue()).map(NodeReport::storeId);
             String twin = store.map(id -> podByStore.put(id, pod.getKey())).orElse(null);
             if (twin != null) {
@@ -54,7 +54,7 @@ final class StoreReports {
 
     /** Returns the last report, even if the node is now unreachable. Empty for a terminating pod. */
     static Optional<NodeReport> last(PodView pod) {
-        return pod.isLeaving()
+        return pod.isTerminating()
                 ? Optional.empty()
                 : pod.state().flatMap(WatchState::report).filter(NodeReport::hasStore);
     }
@@ -65,7 +65,7 @@ final class StoreReports {
                 report.incarnation(),
                 pod.isUp(),
                 Math.max(report.ringEpoch(), pod.ringEpoch()),
-                report.isServing() ? report.suspectPartitions() : NOT_KNOWN_TO_BE_SOUND,
+                report.isServing() ? report.suspectPartitions() : ASSUMED_SUSPECT_PARTITIONS,
                 report.load().diskFreeBytes(),
                 report.load().logBytes(),
                 report.moves().copies(),

@@ -139,9 +139,9 @@ public final class GrpcNodeAdmin implements NodeAdmin {
             return new PushOutcome.Failed("the pod is no longer watched");
         }
         try {
-            PushOutcome outcome = Wire.outcome(NodeAdminServiceGrpc.newBlockingStub(watch.channel())
+            PushOutcome outcome = AdminMessages.outcome(NodeAdminServiceGrpc.newBlockingStub(watch.channel())
                     .withDeadlineAfter(PUSH_DEADLINE_SECONDS, TimeUnit.SECONDS)
-                    .pushRing(Wire.request(publication)));
+                    .pushRing(AdminMessages.request(publication)));
             if (outcome instanceof PushOutcome.Acknowledged) {
                 loop.execute(() -> watch.acknowledged(publication));
             }

@@ -18,7 +18,7 @@ import java.util.Set;
  * @param clusterId empty before the store's first ring
  * @param phaseMessage human-readable detail of the phase
  * @param ringEpoch 0 before the first ring
- * @param clockOutOfStep whether clock skew prevents the node from coordinating requests
+ * @param clockSkewed whether clock skew prevents the node from coordinating requests
  * @param leader whether the node leads most of its partitions
  * @param peers whether the node can reach each peer, by store ID
  * @param version the node's software version
@@ -38,7 +38,7 @@ public record NodeReport(
         int ownedPartitions,
         int suspectPartitions,
         boolean diskFull,
-        boolean clockOutOfStep,
+        boolean clockSkewed,
         boolean leader,
         Map<String, Boolean> peers,
         String version,
@@ -55,13 +55,13 @@ public record NodeReport(
     }
 
     /** Returns whether the node has this member's store. */
-    public boolean isOf(Member member) {
+    public boolean hasStoreOf(Member member) {
         return storeId.equals(member.getStoreId());
     }
 
     /** Returns whether the node has an open store other than this member's. */
-    public boolean isOfOtherStoreThan(Member member) {
-        return hasStore() && !isOf(member);
+    public boolean hasOtherStoreThan(Member member) {
+        return hasStore() && !hasStoreOf(member);
     }
 
     public boolean isServing() {
@@ -69,7 +69,7 @@ public record NodeReport(
     }
 
     /** Returns whether the node can accept a ring and become a member. */
-    public boolean takesRings() {
+    public boolean acceptsRings() {
         return phase == Phase.WAITING_FOR_RING || phase == Phase.SERVING;
     }
 
@@ -84,12 +84,12 @@ public record NodeReport(
     }
 
     /** Returns whether the store has never been a member of any cluster. */
-    public boolean isOfNewStore() {
+    public boolean hasNewStore() {
         return clusterId.isEmpty() && ringEpoch == 0 && waitsForRing();
     }
 
     /** Returns whether the node receives heartbeats from the member. */
-    public boolean hears(Member member) {
+    public boolean canReach(Member member) {
         return peers.getOrDefault(member.getStoreId(), false);
     }
 
@@ -115,7 +115,7 @@ public record NodeReport(
     /**
      * Usage statistics.
      *
-     * @param led the Raft groups that the node leads, by partition
+     * @param ledGroups the Raft groups that the node leads, by partition
      */
     public record Load(
             long keys,
@@ -124,11 +124,11 @@ public record NodeReport(
             long logBytes,
             long durableLsn,
             long clockMillis,
-            Map<Integer, Led> led) {
+            Map<Integer, LeaderState> ledGroups) {
         public static final Load NONE = new Load(0, 0, 0, 0, 0, 0);
 
         public Load {
-            led = Map.copyOf(led);
+            ledGroups = Map.copyOf(ledGroups);
         }
 
         public Load(
@@ -140,27 +140,27 @@ public record NodeReport(
     /**
      * A Raft group that the node leads. If two nodes report the same group, the one with the higher term is the leader.
      *
-     * @param ring the ring epoch in which the group's membership last changed
+     * @param ringEpoch the ring epoch in which the group's membership last changed
      * @param election the election number within that epoch
      * @param lag replication lag of the slowest follower, in entries
      */
-    public record Led(long ring, long election, long lag) {
+    public record LeaderState(long ringEpoch, long election, long lag) {
         public String term() {
-            return ring + "." + election;
+            return ringEpoch + "." + election;
         }
     }
 
     /**
      * The node's progress in partition moves.
      *
-     * @param follows whether the node's release supports moves
+     * @param supported whether the node's release supports moves
      * @param copies copy progress of the moving partitions for which the node is a target
      * @param drain the data that the node still holds. Empty before its first ring, while it cannot count, and for
      *     releases without moves; an unknown amount never counts as drained.
      * @param groups Raft state of the moving partitions; empty for releases without Raft
      */
     public record Moves(
-            boolean follows, List<CopyProof> copies, Optional<DrainProof> drain, Optional<List<GroupReport>> groups) {
+            boolean supported, List<CopyProof> copies, Optional<DrainProof> drain, Optional<List<GroupReport>> groups) {
         public static final Moves UNKNOWN = new Moves(false, List.of(), Optional.empty(), Optional.empty());
 
         public Moves {
@@ -170,7 +170,7 @@ public record NodeReport(
         /** The amounts change with every write; decisions depend only on whether they are 0. */
         private Moves withoutLoad() {
             return new Moves(
-                    follows,
+                    supported,
                     copies,
                     drain.map(held -> new DrainProof(
                             held.storeId(),
@@ -223,7 +223,7 @@ public record NodeReport(
                 ownedPartitions,
                 suspectPartitions,
                 diskFull,
-                clockOutOfStep,
+                clockSkewed,
                 leader,
                 peers,
                 version,

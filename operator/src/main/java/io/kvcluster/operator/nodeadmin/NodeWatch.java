@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Watches the status stream of one pod. All methods except {@link #state} run on the watcher thread.
  *
- * <p>A node is down after two consecutive stream failures, or after no report for downAfter minus {@link #TELLING}.
+ * <p>A node is down after two consecutive stream failures, or after no report for downAfter minus {@link #STATUS_UPDATE_MARGIN}.
  * Reconnection waits 0.2 s and then 0.4 s per attempt, so a recovered node is detected within 2 s.
  */
 final class NodeWatch {
     static final Duration FIRST_REDIAL = Duration.ofMillis(200);
     static final Duration REDIAL = Duration.ofMillis(400);
     /** Time allowed for a liveness change to reach the KvCluster status. */
-    static final Duration TELLING = Duration.ofMillis(500);
+    static final Duration STATUS_UPDATE_MARGIN = Duration.ofMillis(500);
 
     private final ManagedChannel channel;
     private final InstantSource clock;
@@ -67,8 +67,8 @@ final class NodeWatch {
     /** Called several times per second. */
     void tick() {
         Instant now = clock.instant();
-        if (!now.isBefore(silentSince.plus(downAfter).minus(TELLING))) {
-            liveness(Liveness.DOWN, now);
+        if (!now.isBefore(silentSince.plus(downAfter).minus(STATUS_UPDATE_MARGIN))) {
+            updateLiveness(Liveness.DOWN, now);
             if (stream != null && !now.isBefore(dialAt.plus(downAfter))) {
                 // The stream is open but silent. Reconnect, because a half-open connection never recovers.
                 channel.enterIdle();
@@ -85,7 +85,7 @@ final class NodeWatch {
                 state.liveness(),
                 state.since(),
                 state.steadySince(),
-                state.heardAt(),
+                state.lastReportAt(),
                 state.report(),
                 Optional.of(publication));
         changed.run();
@@ -111,11 +111,11 @@ final class NodeWatch {
         dialAt = now;
     }
 
-    private void heard(NodeReport report) {
+    private void onReport(NodeReport report) {
         Instant now = clock.instant();
         silentSince = now;
         failures = 0;
-        boolean isOther = state.report()
+        boolean differs = state.report()
                 .map(before -> !before.withoutLoad().equals(report.withoutLoad()))
                 .orElse(true);
         boolean steady = state.report().filter(report::hasSameElectionInputsAs).isPresent();
@@ -126,26 +126,26 @@ final class NodeWatch {
                 Optional.of(now),
                 Optional.of(report),
                 state.acknowledged());
-        if (!liveness(Liveness.UP, now) && isOther) {
+        if (!updateLiveness(Liveness.UP, now) && differs) {
             changed.run();
         }
     }
 
-    private void lost() {
+    private void onStreamClosed() {
         Instant now = clock.instant();
         failures++;
         stream = null;
         dialAt = now.plus(failures < 2 ? FIRST_REDIAL : REDIAL);
         if (failures >= 2) {
-            liveness(Liveness.DOWN, now);
+            updateLiveness(Liveness.DOWN, now);
         }
     }
 
-    private boolean liveness(Liveness liveness, Instant now) {
+    private boolean updateLiveness(Liveness liveness, Instant now) {
         if (state.liveness() == liveness) {
             return false;
         }
-        state = new WatchState(liveness, now, now, state.heardAt(), state.report(), state.acknowledged());
+        state = new WatchState(liveness, now, now, state.lastReportAt(), state.report(), state.acknowledged());
         changed.run();
         return true;
     }
@@ -161,10 +161,10 @@ final class NodeWatch {
 
         @Override
         public void onNext(NodeStatus status) {
-            NodeReport report = Wire.report(status);
+            NodeReport report = AdminMessages.report(status);
             loop.execute(() -> {
                 if (stream == this) {
-                    heard(report);
+                    onReport(report);
                 }
             });
         }
@@ -182,7 +182,7 @@ final class NodeWatch {
         private void ended() {
             loop.execute(() -> {
                 if (stream == this) {
-                    lost();
+                    onStreamClosed();
                 }
             });
         }

@@ -6,16 +6,16 @@ import java.util.Map;
 /**
  * A ring to push to nodes, with the current addresses of its members.
  *
- * @param hints address by store ID, for members that have one
+ * @param addresses address by store ID, for members that have one
  */
-public record Publication(Ring ring, Map<String, String> hints) {
+public record Publication(Ring ring, Map<String, String> addresses) {
     public Publication {
-        hints = Map.copyOf(hints);
+        addresses = Map.copyOf(addresses);
     }
 
     /** Returns whether this publication has the same ring as the other and all of its addresses. */
     public boolean covers(Publication other) {
         return ring.hash().equals(other.ring().hash())
-                && hints.entrySet().containsAll(other.hints().entrySet());
+                && addresses.entrySet().containsAll(other.addresses().entrySet());
     }
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param since when the liveness last changed
  * @param steadySince when the node last became reachable, or changed its ring, its reachable peers or its suspect
  *     partitions
- * @param heardAt when the last report arrived
+ * @param lastReportAt when the last report arrived
  * @param report the last report, kept while the node is down
  * @param acknowledged the last ring that the node acknowledged to this process; it is durable and in use there
  */
@@ -17,7 +17,7 @@ public record WatchState(
         Liveness liveness,
         Instant since,
         Instant steadySince,
-        Optional<Instant> heardAt,
+        Optional<Instant> lastReportAt,
         Optional<NodeReport> report,
         Optional<Publication> acknowledged) {
     public boolean isUp() {

@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param spec the effective spec
  * @param ringMap the ring ConfigMap, if it exists
  * @param memberRing the newest ring that a member uses; fetched only if it is newer than the ConfigMap's
- * @param plain the Services, ServiceAccount, PodDisruptionBudget and NetworkPolicy
+ * @param supportingObjects the Services, ServiceAccount, PodDisruptionBudget and NetworkPolicy
  * @param pods storage pods by name
  * @param watchedSince when this process started watching the nodes
  */
@@ -31,19 +31,19 @@ public record Observation(
         KvCluster cluster,
         EffectiveSpec effectiveSpec,
         KvClusterSpec spec,
-        Shape shape,
+        PodLayout layout,
         Optional<ConfigMap> ringMap,
         RingRecord record,
         Optional<Ring> memberRing,
-        List<HasMetadata> plain,
+        List<HasMetadata> supportingObjects,
         List<StatefulSet> statefulSets,
         Map<String, PodView> pods,
         List<PersistentVolumeClaim> claims,
-        Surroundings surroundings,
+        KubernetesEnvironment environment,
         Optional<Instant> watchedSince,
         Instant now) {
     public Observation {
-        plain = List.copyOf(plain);
+        supportingObjects = List.copyOf(supportingObjects);
         statefulSets = List.copyOf(statefulSets);
         pods = Map.copyOf(pods);
         claims = List.copyOf(claims);
@@ -55,15 +55,15 @@ public record Observation(
                 cluster,
                 effectiveSpec,
                 other,
-                Shape.of(key().name(), other, ring(), claims),
+                PodLayout.of(key().name(), other, ring(), claims),
                 ringMap,
                 record,
                 memberRing,
-                plain,
+                supportingObjects,
                 statefulSets,
                 pods,
                 claims,
-                surroundings,
+                environment,
                 watchedSince,
                 now);
     }
@@ -82,7 +82,7 @@ public record Observation(
     }
 
     /** Returns whether the pod's PVC is terminating, so that its data is lost when the pod stops. */
-    public boolean losesVolume(String pod) {
+    public boolean isPvcTerminating(String pod) {
         return claims.stream()
                 .anyMatch(claim -> claim.getMetadata().getName().equals(Names.claim(pod))
                         && claim.getMetadata().getDeletionTimestamp() != null);
@@ -92,9 +92,9 @@ public record Observation(
      * Returns whether a file system resize is pending until the pod restarts. Drivers that resize online get {@code
      * patience} to do so first.
      */
-    public boolean growsAtStart(PodView pod, Duration patience) {
-        String made = pod.pod().getMetadata().getCreationTimestamp();
-        return made != null
+    public boolean needsRestartToResize(PodView pod, Duration onlineResizeTimeout) {
+        String created = pod.pod().getMetadata().getCreationTimestamp();
+        return created != null
                 && claims.stream()
                         .filter(claim -> claim.getMetadata().getName().equals(Names.claim(pod.name()))
                                 && claim.getStatus() != null)
@@ -103,13 +103,13 @@ public record Observation(
                                 && "True".equals(condition.getStatus())
                                 && condition.getLastTransitionTime() != null)
                         .map(condition -> Instant.parse(condition.getLastTransitionTime()))
-                        .anyMatch(since -> Instant.parse(made).isBefore(since)
-                                && !since.plus(patience).isAfter(now));
+                        .anyMatch(since -> Instant.parse(created).isBefore(since)
+                                && !since.plus(onlineResizeTimeout).isAfter(now));
     }
 
     /** Returns the member's report if its pod is up and still has the member's store. */
     public Optional<NodeReport> report(Member member) {
-        return pod(member.getName()).flatMap(PodView::report).filter(report -> report.isOf(member));
+        return pod(member.getName()).flatMap(PodView::report).filter(report -> report.hasStoreOf(member));
     }
 
     /**
@@ -138,7 +138,7 @@ public record Observation(
     public boolean hasLostStore(Member member) {
         return pod(member.getName())
                 .flatMap(PodView::report)
-                .filter(report -> report.isOfOtherStoreThan(member))
+                .filter(report -> report.hasOtherStoreThan(member))
                 .isPresent();
     }
 
@@ -155,7 +155,7 @@ public record Observation(
                 .filter(other -> other.getIndex() != member.getIndex() && isCurrent(other))
                 .flatMap(other -> report(other).stream())
                 .toList();
-        long hearing = others.stream().filter(report -> report.hears(member)).count();
+        long hearing = others.stream().filter(report -> report.canReach(member)).count();
         return others.isEmpty() || 2 * hearing > others.size();
     }
 }

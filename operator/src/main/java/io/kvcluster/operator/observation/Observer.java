@@ -35,14 +35,14 @@ import java.util.stream.Stream;
 /** Builds observations. Its only side effect is to update the set of watched nodes. */
 public final class Observer {
     /** The kinds that only need to match their desired state and have no special handling. */
-    public static final List<Class<? extends HasMetadata>> PLAIN_KINDS =
+    public static final List<Class<? extends HasMetadata>> SUPPORTING_KINDS =
             List.of(ServiceAccount.class, Service.class, PodDisruptionBudget.class, NetworkPolicy.class);
 
     private final NodeAdmin nodes;
-    private final Site site;
+    private final KubernetesLookup site;
     private final InstantSource clock;
 
-    public Observer(NodeAdmin nodes, Site site, InstantSource clock) {
+    public Observer(NodeAdmin nodes, KubernetesLookup site, InstantSource clock) {
         this.nodes = nodes;
         this.site = site;
         this.clock = clock;
@@ -62,13 +62,13 @@ public final class Observer {
         RingRecord record = RingRecord.of(map.orElse(null), key.name());
         List<PersistentVolumeClaim> claims = byName(resources.all(PersistentVolumeClaim.class));
         List<HasMetadata> plain = new ArrayList<>();
-        PLAIN_KINDS.forEach(kind -> plain.addAll(resources.all(kind)));
+        SUPPORTING_KINDS.forEach(kind -> plain.addAll(resources.all(kind)));
         List<StatefulSet> sets = byName(resources.all(StatefulSet.class));
         return new Observation(
                 cluster,
                 effectiveSpec,
                 spec,
-                Shape.of(key.name(), spec, record.written(), claims),
+                PodLayout.of(key.name(), spec, record.written(), claims),
                 map,
                 record,
                 newerMemberRing(record, views),
@@ -82,13 +82,13 @@ public final class Observer {
     }
 
     /** A cluster with all its pods and no zones needs only the lookup of the namespace's user ID range. */
-    private Surroundings surroundings(
+    private KubernetesEnvironment surroundings(
             ClusterKey key, KvClusterSpec spec, List<StatefulSet> sets, Map<String, PodView> pods) {
         Map<String, String> zones = new HashMap<>();
         Topology topology = spec.topology();
         if (topology != null) {
             pods.forEach((name, pod) -> pod.label(topology.key())
-                    .or(() -> pod.machine().flatMap(node -> site.label(node, topology.key())))
+                    .or(() -> pod.kubernetesNode().flatMap(node -> site.nodeLabel(node, topology.key())))
                     .ifPresent(zone -> zones.put(name, zone)));
         }
         Map<String, String> refusals = new HashMap<>();
@@ -98,10 +98,10 @@ public final class Observer {
                     .filter(pod -> Names.isPodOf(pod, name))
                     .count();
             if (there < set.getSpec().getReplicas()) {
-                site.refusal(set).ifPresent(why -> refusals.put(name, why));
+                site.podCreationError(set).ifPresent(why -> refusals.put(name, why));
             }
         }
-        return new Surroundings(site.givesUserIds(key.namespace()), zones, refusals);
+        return new KubernetesEnvironment(site.assignsUserIds(key.namespace()), zones, refusals);
     }
 
     private Map<String, PodView> views(ClusterKey key, KvClusterSpec spec, List<Pod> pods) {
@@ -110,7 +110,7 @@ public final class Observer {
         nodes.watch(
                 key,
                 views.values().stream()
-                        .filter(view -> !view.isLeaving())
+                        .filter(view -> !view.isTerminating())
                         .flatMap(view -> view.target().stream())
                         .collect(Collectors.toSet()),
                 Durations.parse(spec.healing().downAfter()).orElse(Duration.ofSeconds(5)));

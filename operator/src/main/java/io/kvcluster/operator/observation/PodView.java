@@ -31,7 +31,7 @@ public record PodView(Pod pod, Optional<WatchState> state) {
     }
 
     /** Returns the Kubernetes node that the pod is scheduled on. */
-    Optional<String> machine() {
+    Optional<String> kubernetesNode() {
         return pod.getSpec() == null
                 ? Optional.empty()
                 : Optional.ofNullable(pod.getSpec().getNodeName());
@@ -54,8 +54,8 @@ public record PodView(Pod pod, Optional<WatchState> state) {
     }
 
     /** Returns whether the pod is terminating or has exited. Its reports are then ignored. */
-    public boolean isLeaving() {
-        return pod.getMetadata().getDeletionTimestamp() != null || isOver();
+    public boolean isTerminating() {
+        return pod.getMetadata().getDeletionTimestamp() != null || hasExited();
     }
 
     public boolean isReady() {
@@ -71,12 +71,12 @@ public record PodView(Pod pod, Optional<WatchState> state) {
     }
 
     public boolean isUp() {
-        return !isLeaving() && state.map(WatchState::isUp).orElse(false);
+        return !isTerminating() && state.map(WatchState::isUp).orElse(false);
     }
 
     /** Returns whether the node has not been watched long enough to know its liveness. */
-    public boolean isUndecided() {
-        return !isLeaving()
+    public boolean isLivenessUnknown() {
+        return !isTerminating()
                 && address().isPresent()
                 && state.map(known -> known.liveness() == Liveness.UNKNOWN).orElse(true);
     }
@@ -91,15 +91,15 @@ public record PodView(Pod pod, Optional<WatchState> state) {
      * because rings can change faster than the one-second report interval.
      */
     public long ringEpoch() {
-        long told = report().map(NodeReport::ringEpoch).orElse(0L);
+        long reported = report().map(NodeReport::ringEpoch).orElse(0L);
         long acknowledged = state.filter(_ -> isUp())
                 .flatMap(WatchState::acknowledged)
                 .map(known -> known.ring().epoch())
                 .orElse(0L);
-        return Math.max(told, acknowledged);
+        return Math.max(reported, acknowledged);
     }
 
-    private boolean isOver() {
+    private boolean hasExited() {
         String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
         return "Succeeded".equals(phase) || "Failed".equals(phase);
     }

@@ -1,7 +1,7 @@
 package io.kvcluster.operator.observation;
 
 import io.kvcluster.operator.nodeadmin.NodeReport;
-import io.kvcluster.operator.nodeadmin.NodeReport.Led;
+import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** The state of individual replicas according to the node reports. A problem that no node reports is treated as absent. */
-public record ReplicaStates(Observation world, Ring ring) {
-    private static final Comparator<Led> BY_TERM =
-            Comparator.comparingLong(Led::ring).thenComparingLong(Led::election);
+public record ReplicaStates(Observation observation, Ring ring) {
+    private static final Comparator<LeaderState> BY_TERM =
+            Comparator.comparingLong(LeaderState::ringEpoch).thenComparingLong(LeaderState::election);
 
     public boolean isSuspect(Member member, int partition) {
         return reports(member, partition, PartitionHealth::suspect);
@@ -33,11 +33,11 @@ public record ReplicaStates(Observation world, Ring ring) {
     }
 
     public boolean isDiskFull(Member member) {
-        return world.report(member).filter(NodeReport::diskFull).isPresent();
+        return observation.report(member).filter(NodeReport::diskFull).isPresent();
     }
 
     public boolean hasClockSkew(Member member) {
-        return world.report(member).filter(NodeReport::clockOutOfStep).isPresent();
+        return observation.report(member).filter(NodeReport::clockSkewed).isPresent();
     }
 
     /** Whether neither member reports the other as down. A node does not list members that its ring does not contain yet. */
@@ -48,9 +48,9 @@ public record ReplicaStates(Observation world, Ring ring) {
     /** The reachable member that leads the partition's Raft group in the latest term. */
     public Optional<Member> leader(int partition) {
         return ring.holders(partition).stream()
-                .flatMap(member -> world
+                .flatMap(member -> observation
                         .report(member)
-                        .map(report -> report.load().led().get(partition))
+                        .map(report -> report.load().ledGroups().get(partition))
                         .map(led -> Map.entry(member, led))
                         .stream())
                 .max(Map.Entry.comparingByValue(BY_TERM))
@@ -59,7 +59,7 @@ public record ReplicaStates(Observation world, Ring ring) {
 
     /** Empty if the member is unreachable, or runs a release that does not report partition health. */
     public Optional<PartitionHealth> health(Member member) {
-        return world.report(member).flatMap(NodeReport::health);
+        return observation.report(member).flatMap(NodeReport::health);
     }
 
     private boolean reports(Member member, int partition, Function<PartitionHealth, Set<Integer>> partitions) {
@@ -70,7 +70,8 @@ public record ReplicaStates(Observation world, Ring ring) {
     }
 
     private boolean reportsDown(Member reporter, Member peer) {
-        return world.report(reporter)
+        return observation
+                .report(reporter)
                 .filter(report -> !report.peers().getOrDefault(peer.getStoreId(), true))
                 .isPresent();
     }

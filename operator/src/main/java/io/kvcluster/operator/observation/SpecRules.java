@@ -9,10 +9,10 @@ import io.kvcluster.crd.Healing;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.Topology;
-import io.kvcluster.operator.resources.Delays;
 import io.kvcluster.operator.resources.Durations;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.NodeStatefulSet;
+import io.kvcluster.operator.resources.ReplicationDelays;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class SpecRules {
     private static final Pattern STORAGE_CLASS = Pattern.compile("[a-z0-9]([-a-z0-9.]*[a-z0-9])?");
     private static final Pattern IMAGE = Pattern.compile("\\S+");
     private static final Pattern SIZE = Pattern.compile("[0-9]{1,15}(\\.[0-9]{1,3})?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?");
-    private static final BigDecimal LEAST_SIZE = new BigDecimal(64 * 1024 * 1024);
+    private static final BigDecimal MIN_SIZE = new BigDecimal(64 * 1024 * 1024);
 
     private final List<String> problems = new ArrayList<>();
 
@@ -90,7 +90,7 @@ public final class SpecRules {
         rules.require(
                 spec.faultInjection() == null || spec.ledByOne(),
                 "spec.faultInjection requires spec.mode SingleLeader, because it delays replication from the leader");
-        rules.problems.addAll(Delays.problems(spec));
+        rules.problems.addAll(ReplicationDelays.problems(spec));
         rules.problems.addAll(NodeStatefulSet.overlayProblems(spec));
         if (before != null) {
             rules.unchanged(spec, before);
@@ -183,7 +183,7 @@ public final class SpecRules {
             problems.add("spec.storage.size is " + size + " but must be a quantity such as 10Gi");
             return;
         }
-        require(bytes(size).compareTo(LEAST_SIZE) >= 0, "spec.storage.size is " + size + " but must be at least 64Mi");
+        require(bytes(size).compareTo(MIN_SIZE) >= 0, "spec.storage.size is " + size + " but must be at least 64Mi");
     }
 
     private void resources(KvClusterSpec spec) {
@@ -233,10 +233,10 @@ public final class SpecRules {
         Optional<Duration> downAfter = Durations.parse(healing.downAfter());
         Optional<Duration> replaceAfter = Durations.parse(healing.replaceAfter());
         require(
-                isFrom(downAfter, Duration.ofSeconds(2), Duration.ofMinutes(10)),
+                isInRange(downAfter, Duration.ofSeconds(2), Duration.ofMinutes(10)),
                 "spec.healing.downAfter is " + healing.downAfter() + " but must be from 2s to 10m");
         require(
-                isFrom(replaceAfter, Duration.ofSeconds(10), Duration.ofHours(168)),
+                isInRange(replaceAfter, Duration.ofSeconds(10), Duration.ofHours(168)),
                 "spec.healing.replaceAfter is " + healing.replaceAfter() + " but must be from 10s to 168h");
         require(
                 downAfter.isEmpty()
@@ -246,7 +246,7 @@ public final class SpecRules {
                         + " but must be at least spec.healing.downAfter, " + healing.downAfter());
     }
 
-    private static boolean isFrom(Optional<Duration> duration, Duration least, Duration most) {
+    private static boolean isInRange(Optional<Duration> duration, Duration least, Duration most) {
         return duration.filter(value -> value.compareTo(least) >= 0 && value.compareTo(most) <= 0)
                 .isPresent();
     }

@@ -8,10 +8,10 @@ import io.kvcluster.operator.observation.Check.Effect;
  *
  * @param name the check name shown in the status
  * @param object the affected object as Kind/name, or a spec field
- * @param why the cause
+ * @param message the cause
  * @param remedy the action that resolves it, in the imperative
  */
-public record Wait(Check check, String name, String object, String why, String remedy) {
+public record Wait(Check check, String name, String object, String message, String remedy) {
     public Wait(Check check, String object, String why, String remedy) {
         this(check, check.text(), object, why, remedy);
     }
@@ -26,12 +26,12 @@ public record Wait(Check check, String name, String object, String why, String r
     }
 
     /** Returns whether this is a warning or a requested state, which blocks no work. */
-    public boolean holdsNothingUp() {
+    public boolean isNonBlocking() {
         return has(Effect.WARNING) || has(Effect.NONE);
     }
 
     /** Returns whether an entry of an earlier status has the same check and object. */
-    public boolean isToldBy(Blocker earlier) {
+    public boolean matches(Blocker earlier) {
         return name.equals(earlier.check()) && object.equals(earlier.object());
     }
 }

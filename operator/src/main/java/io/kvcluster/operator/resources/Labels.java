@@ -44,7 +44,7 @@ public final class Labels {
      */
     public static final String FORCE_RECOVERY = "kvcluster.io/force-recovery";
     /** Ring ConfigMap annotation: the times of recent member replacements. */
-    public static final String GIVEN_UP = "kvcluster.io/given-up";
+    public static final String REPLACEMENT_TIMES = "kvcluster.io/given-up";
 
     public static final String NODE = "node";
     public static final String OPERATOR = "operator";

@@ -21,7 +21,7 @@ public final class NodeDisruptionBudget {
      * @param read the current read quorum of level eventual
      * @param write the current write quorum of level eventual
      */
-    public static int spare(int copies, int read, int write) {
+    public static int tolerableDisruptions(int copies, int read, int write) {
         return Math.max(1, copies - QuorumNeeds.largest(copies, read, write));
     }
 

@@ -22,8 +22,8 @@ public final class NodeNetworkPolicy {
 
     private NodeNetworkPolicy() {}
 
-    /** @param operators the operator's namespace; empty to admit operator pods from any namespace */
-    public static NetworkPolicy desired(KvCluster cluster, String operators) {
+    /** @param operatorNamespace the operator's namespace; empty to admit operator pods from any namespace */
+    public static NetworkPolicy desired(KvCluster cluster, String operatorNamespace) {
         String name = cluster.getMetadata().getName();
         return new NetworkPolicyBuilder()
                 .withMetadata(Metadata.owned(cluster, Names.nodesService(name)))
@@ -36,7 +36,7 @@ public final class NodeNetworkPolicy {
                 .withPorts(port(Ports.CLIENT), port(Ports.HTTP), port(Ports.LEADER_GRPC), port(Ports.LEADER_HTTP))
                 .endIngress()
                 .addNewIngress()
-                .withFrom(samePods(name), operatorPods(operators))
+                .withFrom(samePods(name), operatorPods(operatorNamespace))
                 .withPorts(port(Ports.PEER))
                 .endIngress()
                 .endSpec()

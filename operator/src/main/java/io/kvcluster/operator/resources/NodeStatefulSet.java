@@ -103,7 +103,7 @@ public final class NodeStatefulSet {
 
     private static PodTemplateSpec template(KvCluster cluster, KvClusterSpec spec, String zone, PodSettings settings) {
         String name = cluster.getMetadata().getName();
-        Long user = settings.givesUserIds() ? null : USER;
+        Long user = settings.assignsUserIds() ? null : USER;
         PodSpecBuilder pod = new PodSpecBuilder()
                 .withImagePullSecrets(settings.pullSecrets().stream()
                         .map(LocalObjectReference::new)
@@ -154,13 +154,13 @@ public final class NodeStatefulSet {
         Optional<String> key = Optional.ofNullable(spec.topology())
                 .filter(_ -> !zone.isEmpty())
                 .map(Topology::key);
-        key.ifPresent(label -> ZoneTerm.hold(template.getSpec(), label, zone));
+        key.ifPresent(label -> ZoneAffinity.pin(template.getSpec(), label, zone));
         PodTemplateSpec merged = PodOverlay.merge(template, spec.podTemplate());
-        key.filter(_ -> settings.holdsZone()).ifPresent(label -> ZoneTerm.hold(merged.getSpec(), label, zone));
+        key.filter(_ -> settings.pinsZone()).ifPresent(label -> ZoneAffinity.pin(merged.getSpec(), label, zone));
         merged.getSpec().getContainers().stream()
                 .filter(container -> Names.CONTAINER.equals(container.getName()))
                 .forEach(container -> {
-                    ContainerNeeds.complete(container);
+                    ContainerResources.applyDefaults(container);
                     NodeSettings.pin(container);
                     fitDrain(container, merged.getSpec().getTerminationGracePeriodSeconds());
                 });
@@ -187,7 +187,7 @@ public final class NodeStatefulSet {
                         spec.image() == null && spec.imagePullPolicy() == ImagePullPolicy.IF_NOT_PRESENT
                                 ? settings.pullPolicy()
                                 : spec.imagePullPolicy()))
-                .withResources(ContainerNeeds.of(spec))
+                .withResources(ContainerResources.of(spec))
                 // lets the status report why the container exited
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .withEnv(environment(

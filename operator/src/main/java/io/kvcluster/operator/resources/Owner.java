@@ -22,7 +22,7 @@ public final class Owner {
     }
 
     /** Returns whether the object was orphaned by a deleted KvCluster of the same name. */
-    public static boolean isLeftBehind(HasMetadata cluster, HasMetadata object) {
+    public static boolean isOrphaned(HasMetadata cluster, HasMetadata object) {
         Map<String, String> labels = object.getMetadata().getLabels();
         return controller(object).isEmpty()
                 && labels != null

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PodPrivileges {
     /** The only capability that the Restricted standard allows. */
-    private static final String HARMLESS = "NET_BIND_SERVICE";
+    private static final String ALLOWED_CAPABILITY = "NET_BIND_SERVICE";
 
     private final Set<String> found = new TreeSet<>();
 
@@ -84,7 +84,7 @@ public final class PodPrivileges {
                 ? List.of()
                 : context.getCapabilities().getAdd();
         added.stream()
-                .filter(capability -> !HARMLESS.equals(capability))
+                .filter(capability -> !ALLOWED_CAPABILITY.equals(capability))
                 .forEach(capability -> found.add(here + ".capabilities.add: " + capability));
         user(here, context.getRunAsUser(), context.getRunAsNonRoot());
         seccomp(here, context.getSeccompProfile());

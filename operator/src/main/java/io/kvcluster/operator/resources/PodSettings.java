@@ -8,20 +8,20 @@ import java.util.List;
  *
  * @param defaultImage the image to use if spec.image is unset
  * @param pullSecrets names of image pull Secrets
- * @param givesUserIds whether the namespace assigns user IDs, so that the pod must not set one
- * @param holdsZone whether to add the pod's zone to every node affinity term
+ * @param assignsUserIds whether the namespace assigns user IDs, so that the pod must not set one
+ * @param pinsZone whether to add the pod's zone to every node affinity term
  * @param partitions the ring's partition count, which overrides the spec; 0 to use the spec
  * @param pullPolicy pull policy of the default image
- * @param operators the operator's namespace; empty if it runs outside Kubernetes
+ * @param operatorNamespace the operator's namespace; empty if it runs outside Kubernetes
  */
 public record PodSettings(
         String defaultImage,
         List<String> pullSecrets,
-        boolean givesUserIds,
-        boolean holdsZone,
+        boolean assignsUserIds,
+        boolean pinsZone,
         int partitions,
         ImagePullPolicy pullPolicy,
-        String operators) {
+        String operatorNamespace) {
     public PodSettings {
         pullSecrets = List.copyOf(pullSecrets);
     }
@@ -32,23 +32,26 @@ public record PodSettings(
     }
 
     public PodSettings withPullSecrets(List<String> names) {
-        return new PodSettings(defaultImage, names, givesUserIds, holdsZone, partitions, pullPolicy, operators);
+        return new PodSettings(
+                defaultImage, names, assignsUserIds, pinsZone, partitions, pullPolicy, operatorNamespace);
     }
 
     public PodSettings withUserIds(boolean given) {
-        return new PodSettings(defaultImage, pullSecrets, given, holdsZone, partitions, pullPolicy, operators);
+        return new PodSettings(defaultImage, pullSecrets, given, pinsZone, partitions, pullPolicy, operatorNamespace);
     }
 
-    public PodSettings holdingZone(boolean holds) {
-        return new PodSettings(defaultImage, pullSecrets, givesUserIds, holds, partitions, pullPolicy, operators);
+    public PodSettings withZonePinning(boolean holds) {
+        return new PodSettings(
+                defaultImage, pullSecrets, assignsUserIds, holds, partitions, pullPolicy, operatorNamespace);
     }
 
     public PodSettings withPartitions(int count) {
-        return new PodSettings(defaultImage, pullSecrets, givesUserIds, holdsZone, count, pullPolicy, operators);
+        return new PodSettings(
+                defaultImage, pullSecrets, assignsUserIds, pinsZone, count, pullPolicy, operatorNamespace);
     }
 
     /** Returns a copy with the pull policy and operator namespace of the installation. */
-    public PodSettings installed(ImagePullPolicy policy, String namespace) {
-        return new PodSettings(defaultImage, pullSecrets, givesUserIds, holdsZone, partitions, policy, namespace);
+    public PodSettings withInstallation(ImagePullPolicy policy, String namespace) {
+        return new PodSettings(defaultImage, pullSecrets, assignsUserIds, pinsZone, partitions, policy, namespace);
     }
 }

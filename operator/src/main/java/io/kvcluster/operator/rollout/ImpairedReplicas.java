@@ -26,7 +26,7 @@ final class ImpairedReplicas {
         this.partition = partition;
         this.restarting = restarting;
         this.live = states.ring().readers(partition).stream()
-                .filter(states.world()::isServing)
+                .filter(states.observation()::isServing)
                 .toList();
         this.others = live.stream().filter(member -> !member.equals(restarting)).toList();
     }
@@ -46,19 +46,19 @@ final class ImpairedReplicas {
             return Optional.empty(); // every restart interrupts such a partition
         }
         if (dropsBelow(quorum, member -> !states.isSuspect(member, partition))) {
-            return held("can serve reads", "wait until anti-entropy repair has restored the suspect replicas");
+            return blocked("can serve reads", "wait until anti-entropy repair has restored the suspect replicas");
         }
         if (endangersElection(replicas)) {
-            return held(
+            return blocked(
                     "are complete enough to elect a Raft leader",
                     "wait until the leader has restored the incomplete replicas");
         }
         if (dropsBelow(quorum, member -> !states.isDiskFull(member))) {
-            return held(
+            return blocked(
                     "have free disk space", "free space on the full disks: delete keys, or increase spec.storage.size");
         }
         if (hasConnectedQuorum(live, quorum) && !hasConnectedQuorum(others, quorum)) {
-            return held("can reach each other", "restore connectivity between the other replicas");
+            return blocked("can reach each other", "restore connectivity between the other replicas");
         }
         return Optional.empty();
     }
@@ -85,7 +85,7 @@ final class ImpairedReplicas {
         return (int) members.stream().filter(matches).count();
     }
 
-    private Optional<Wait> held(String ability, String remedy) {
+    private Optional<Wait> blocked(String ability, String remedy) {
         String pod = restarting.getName();
         return Optional.of(new Wait(
                 Check.QUORUM_RULE,

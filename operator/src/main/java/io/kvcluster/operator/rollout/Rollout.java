@@ -34,79 +34,83 @@ public final class Rollout {
     /** @param serves whether the pod may be serving clients; if so it is evicted, which respects disruption budgets */
     public record Restart(String pod, String uid, String reason, boolean serves) implements Decision {}
 
-    public record Held(Wait reason) implements Decision {}
+    public record Blocked(Wait reason) implements Decision {}
 
     /** Older restart requests are ignored, so that an upgraded operator does not act on long-forgotten ones. */
-    private static final Duration RESTART_WISH = Duration.ofDays(1);
+    private static final Duration RESTART_REQUEST_TTL = Duration.ofDays(1);
 
     /** Time allowed for an online file system resize, which normally takes seconds. */
-    private static final Duration RESIZE = Duration.ofMinutes(2);
+    private static final Duration ONLINE_RESIZE_TIMEOUT = Duration.ofMinutes(2);
 
-    private final Observation world;
-    private final String wanted;
+    private final Observation observation;
+    private final String desiredPodHash;
 
-    private Rollout(Observation world) {
-        this.world = world;
-        this.wanted = NodeStatefulSet.podHash(world.spec());
+    private Rollout(Observation observation) {
+        this.observation = observation;
+        this.desiredPodHash = NodeStatefulSet.podHash(observation.spec());
     }
 
-    public static Decision next(Observation world) {
-        return new Rollout(world).decide();
+    public static Decision next(Observation observation) {
+        return new Rollout(observation).decide();
     }
 
     private Decision decide() {
-        List<PodView> outdated = world.shape().pods().stream()
-                .flatMap(name -> world.pod(name).stream())
-                .filter(pod -> !pod.isLeaving() && isOutdated(pod) && !world.losesVolume(pod.name()))
+        List<PodView> outdated = observation.layout().pods().stream()
+                .flatMap(name -> observation.pod(name).stream())
+                .filter(pod -> !pod.isTerminating() && isOutdated(pod) && !observation.isPvcTerminating(pod.name()))
                 .sorted(Comparator.comparing(PodView::isReady)) // unready pods first, then by name
                 .toList();
         if (outdated.isEmpty()) {
-            return oldAndIdle()
-                    .<Decision>map(
-                            pod -> idle(pod, "it fails to start, and the template has changed since it was created"))
+            return failingPodWithOldRevision()
+                    .<Decision>map(pod ->
+                            restartIdle(pod, "it fails to start, and the template has changed since it was created"))
                     .orElseGet(UpToDate::new);
         }
-        if (!templatesAreKnown()) {
-            return held(
+        if (!templatesAreObserved()) {
+            return blocked(
                     Check.TEMPLATE_NOT_APPLIED,
                     "StatefulSet",
                     "the StatefulSet controller has not observed the new template, so a restarted pod would use the old one",
                     "wait for the StatefulSet controller");
         }
-        Optional<PodView> idle =
-                outdated.stream().filter(this::surelyServesNothing).findFirst();
+        Optional<PodView> idle = outdated.stream().filter(this::isKnownIdle).findFirst();
         if (idle.isPresent()) {
-            return idle(idle.get(), "its template is outdated and it is not serving requests");
+            return restartIdle(idle.get(), "its template is outdated and it is not serving requests");
         }
-        return previousPod().<Decision>map(Held::new).orElseGet(() -> firstAllowed(outdated));
+        return waitForPreviousPod().<Decision>map(Blocked::new).orElseGet(() -> firstAllowed(outdated));
     }
 
     private String reason(PodView pod) {
-        if (!wanted.equals(pod.podHash())) {
+        if (!desiredPodHash.equals(pod.podHash())) {
             return "its template is outdated";
         }
-        return isToRestart(pod)
+        return isRestartRequested(pod)
                 ? "a restart was requested"
                 : "its volume was resized, and the file system resize requires a restart";
     }
 
     private boolean isOutdated(PodView pod) {
-        return !wanted.equals(pod.podHash()) || isToRestart(pod) || world.growsAtStart(pod, RESIZE);
+        return !desiredPodHash.equals(pod.podHash())
+                || isRestartRequested(pod)
+                || observation.needsRestartToResize(pod, ONLINE_RESIZE_TIMEOUT);
     }
 
     /** Returns whether the template has a recent {@code kubectl rollout restart} time that the pod lacks. */
-    private boolean isToRestart(PodView pod) {
-        return world.statefulSets().stream()
+    private boolean isRestartRequested(PodView pod) {
+        return observation.statefulSets().stream()
                 .filter(set -> Names.isPodOf(pod.name(), set.getMetadata().getName()))
                 .map(set -> set.getSpec().getTemplate().getMetadata().getAnnotations())
                 .flatMap(annotations ->
                         Stream.ofNullable(annotations == null ? null : annotations.get(Labels.RESTARTED_AT)))
-                .anyMatch(time -> !time.equals(pod.restartedAt()) && isOfToday(time));
+                .anyMatch(time -> !time.equals(pod.restartedAt()) && isRecent(time));
     }
 
-    private boolean isOfToday(String time) {
+    private boolean isRecent(String time) {
         try {
-            return OffsetDateTime.parse(time).toInstant().plus(RESTART_WISH).isAfter(world.now());
+            return OffsetDateTime.parse(time)
+                    .toInstant()
+                    .plus(RESTART_REQUEST_TTL)
+                    .isAfter(observation.now());
         } catch (DateTimeParseException _) {
             return false;
         }
@@ -116,17 +120,17 @@ public final class Rollout {
      * Finds a pod that fails to start and that matches the spec but not this operator release's template, for example
      * its default image. The new template may fix it. Working pods are not restarted for such differences.
      */
-    private Optional<PodView> oldAndIdle() {
-        return world.shape().pods().stream()
-                .flatMap(name -> world.pod(name).stream())
+    private Optional<PodView> failingPodWithOldRevision() {
+        return observation.layout().pods().stream()
+                .flatMap(name -> observation.pod(name).stream())
                 .filter(pod ->
-                        !pod.isLeaving() && !pod.isReady() && pod.report().isEmpty() && surelyServesNothing(pod))
-                .filter(pod -> !world.losesVolume(pod.name()))
-                .filter(pod -> world.statefulSets().stream().anyMatch(set -> isOfOlderRevision(pod, set)))
+                        !pod.isTerminating() && !pod.isReady() && pod.report().isEmpty() && isKnownIdle(pod))
+                .filter(pod -> !observation.isPvcTerminating(pod.name()))
+                .filter(pod -> observation.statefulSets().stream().anyMatch(set -> hasOlderRevision(pod, set)))
                 .findFirst();
     }
 
-    private static boolean isOfOlderRevision(PodView pod, StatefulSet set) {
+    private static boolean hasOlderRevision(PodView pod, StatefulSet set) {
         String revision = pod.pod().getMetadata().getLabels().get("controller-revision-hash");
         return Names.isPodOf(pod.name(), set.getMetadata().getName())
                 && revision != null
@@ -142,10 +146,10 @@ public final class Rollout {
      * Returns whether the StatefulSet controller has observed the new template. Until then a deleted pod returns with
      * the old one.
      */
-    private boolean templatesAreKnown() {
-        return world.statefulSets().stream()
+    private boolean templatesAreObserved() {
+        return observation.statefulSets().stream()
                 .filter(set -> set.getSpec().getReplicas() > 0)
-                .allMatch(set -> wanted.equals(Objects.requireNonNullElse(
+                .allMatch(set -> desiredPodHash.equals(Objects.requireNonNullElse(
                                         set.getSpec()
                                                 .getTemplate()
                                                 .getMetadata()
@@ -162,7 +166,7 @@ public final class Rollout {
      * Requires a reported phase, or a pod that is both down and unready. A node that only the operator cannot reach may
      * still be serving.
      */
-    private boolean surelyServesNothing(PodView pod) {
+    private boolean isKnownIdle(PodView pod) {
         if (pod.report().isPresent()) {
             return pod.report().get().servesNothing();
         }
@@ -176,10 +180,10 @@ public final class Rollout {
      * Returns a wait until every restarted or missing pod is back. Its peers must reach it, for quorums, and it must be
      * Ready, for Service routing and disruption budgets.
      */
-    private Optional<Wait> previousPod() {
-        for (String name : world.shape().pods()) {
-            Optional<PodView> pod = world.pod(name);
-            if (pod.isEmpty() || pod.get().isLeaving()) {
+    private Optional<Wait> waitForPreviousPod() {
+        for (String name : observation.layout().pods()) {
+            Optional<PodView> pod = observation.pod(name);
+            if (pod.isEmpty() || pod.get().isTerminating()) {
                 return Optional.of(new Wait(
                         Check.POD_RESTARTING,
                         "Pod/" + name,
@@ -188,8 +192,8 @@ public final class Rollout {
             }
             boolean behind = !isOutdated(pod.get())
                     && member(name)
-                            .filter(member ->
-                                    !world.hasLostStore(member) && !(pod.get().isReady() && world.isCaughtUp(member)))
+                            .filter(member -> !observation.hasLostStore(member)
+                                    && !(pod.get().isReady() && observation.isCaughtUp(member)))
                             .isPresent();
             if (behind) {
                 return Optional.of(
@@ -214,7 +218,7 @@ public final class Rollout {
             }
             reason = reason.isPresent() ? reason : obstacle;
         }
-        return new Held(reason.orElseThrow());
+        return new Blocked(reason.orElseThrow());
     }
 
     /**
@@ -222,7 +226,7 @@ public final class Rollout {
      * blocked.
      */
     private Optional<Wait> obstacle(PodView pod) {
-        Optional<Ring> ring = world.ring();
+        Optional<Ring> ring = observation.ring();
         if (ring.isEmpty()) {
             return Optional.of(new Wait(
                     Check.RING_UNKNOWN,
@@ -235,15 +239,15 @@ public final class Rollout {
             return Optional.empty();
         }
         int lacking = 0;
-        Optional<Lack> example = Optional.empty();
+        Optional<Shortfall> example = Optional.empty();
         List<Integer> held = ring.get().partitionsOf(member.get().getStoreId());
         for (int partition : held) {
-            Optional<Lack> lack = lack(ring.get(), partition, member.get());
+            Optional<Shortfall> lack = shortfall(ring.get(), partition, member.get());
             lacking += lack.isPresent() ? 1 : 0;
             example = lack.isPresent() ? lack : example;
         }
         return example.isEmpty()
-                ? ImpairedReplicas.obstacle(new ReplicaStates(world, ring.get()), member.get())
+                ? ImpairedReplicas.obstacle(new ReplicaStates(observation, ring.get()), member.get())
                 : Optional.of(new Wait(
                         Check.QUORUM_RULE,
                         "Pod/" + pod.name(),
@@ -253,22 +257,22 @@ public final class Rollout {
                                 + example.get().live() + " others live, "
                                 + example.get().required() + " required",
                         "restore the other replicas and their connectivity. If they are permanently lost, run kubectl kv recover "
-                                + world.key().name()
+                                + observation.key().name()
                                 + "; if the recovery needs the new template, run kubectl delete pod "
                                 + pod.name() + " first"));
     }
 
     /** A partition that would have too few live replicas. */
-    private record Lack(int partition, long live, int required) {}
+    private record Shortfall(int partition, long live, int required) {}
 
     /** Checks both source and target replicas, because writes during a move need both. */
-    private Optional<Lack> lack(Ring ring, int partition, Member leaving) {
-        return lack(
+    private Optional<Shortfall> shortfall(Ring ring, int partition, Member leaving) {
+        return shortfall(
                         partition,
                         ring.replicas(partition),
                         required(ring.replicas(partition).size(), ring.read(partition), ring.write(partition)),
                         leaving)
-                .or(() -> lack(
+                .or(() -> shortfall(
                         partition,
                         ring.target(partition),
                         required(
@@ -276,12 +280,12 @@ public final class Rollout {
                         leaving));
     }
 
-    private Optional<Lack> lack(int partition, List<Member> replicas, int required, Member leaving) {
+    private Optional<Shortfall> shortfall(int partition, List<Member> replicas, int required, Member leaving) {
         boolean its = replicas.stream().anyMatch(replica -> replica.getIndex() == leaving.getIndex());
         long others = replicas.stream()
-                .filter(replica -> replica.getIndex() != leaving.getIndex() && world.isCaughtUp(replica))
+                .filter(replica -> replica.getIndex() != leaving.getIndex() && observation.isCaughtUp(replica))
                 .count();
-        return its && others < required ? Optional.of(new Lack(partition, others, required)) : Optional.empty();
+        return its && others < required ? Optional.of(new Shortfall(partition, others, required)) : Optional.empty();
     }
 
     /**
@@ -293,17 +297,17 @@ public final class Rollout {
     }
 
     private Optional<Member> member(String pod) {
-        return world.ring().stream()
+        return observation.ring().stream()
                 .flatMap(ring -> ring.members().stream())
                 .filter(member -> member.getName().equals(pod) && member.getState() != MemberState.REPLACED)
                 .findFirst();
     }
 
-    private static Decision idle(PodView pod, String reason) {
+    private static Decision restartIdle(PodView pod, String reason) {
         return new Restart(pod.name(), pod.uid(), reason, false);
     }
 
-    private static Decision held(Check check, String object, String why, String remedy) {
-        return new Held(new Wait(check, object, why, remedy));
+    private static Decision blocked(Check check, String object, String why, String remedy) {
+        return new Blocked(new Wait(check, object, why, remedy));
     }
 }

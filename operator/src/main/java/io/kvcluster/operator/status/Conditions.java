@@ -9,7 +9,7 @@ import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Check.Effect;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.resources.Delays;
+import io.kvcluster.operator.resources.ReplicationDelays;
 import io.kvcluster.ring.Ring;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -105,7 +105,7 @@ final class Conditions {
                     "Progressing",
                     false,
                     "Paused",
-                    paused.get().why() + ". " + paused.get().remedy());
+                    paused.get().message() + ". " + paused.get().remedy());
         }
         Optional<Wait> first =
                 waits.stream().filter(wait -> wait.has(Effect.PROGRESSING)).findFirst();
@@ -114,7 +114,7 @@ final class Conditions {
                     "Progressing",
                     true,
                     first.get().name(),
-                    first.get().why() + ". Remedy: " + first.get().remedy());
+                    first.get().message() + ". Remedy: " + first.get().remedy());
         }
         if (operation.isPresent()) {
             return make("Progressing", true, operation.get().type(), OperationStatus.text(operation.get()));
@@ -132,7 +132,7 @@ final class Conditions {
                     "Degraded",
                     true,
                     cause.get().name(),
-                    cause.get().why() + ". Remedy: " + cause.get().remedy());
+                    cause.get().message() + ". Remedy: " + cause.get().remedy());
         }
         if (health.isPresent() && !health.get().missing().isEmpty()) {
             return make(
@@ -164,9 +164,9 @@ final class Conditions {
         }
         waits.stream().filter(wait -> wait.has(Effect.WARNING)).forEach(wait -> {
             reasons.add(wait.name());
-            messages.add(wait.why() + ". Remedy: " + wait.remedy());
+            messages.add(wait.message() + ". Remedy: " + wait.remedy());
         });
-        world.map(Observation::spec).filter(Conditions::isWeak).ifPresent(spec -> {
+        world.map(Observation::spec).filter(Conditions::hasWeakQuorums).ifPresent(spec -> {
             reasons.add("WeakQuorums");
             messages.add(
                     "read + write quorum (" + spec.readQuorum() + " + " + spec.writeQuorum()
@@ -180,9 +180,9 @@ final class Conditions {
                     messages.add(
                             "spec.quorums.write is 1: the leader acknowledges writes alone, so there is no failover while it is down, and losing its disk loses the latest writes. Set it to 2 to avoid both");
                 });
-        world.map(Observation::spec).flatMap(Delays::of).ifPresent(delay -> {
+        world.map(Observation::spec).flatMap(ReplicationDelays::of).ifPresent(delay -> {
             reasons.add("ReplicationDelayed");
-            messages.add("spec.faultInjection delays replication to followers by " + Delays.text(delay)
+            messages.add("spec.faultInjection delays replication to followers by " + ReplicationDelays.text(delay)
                     + ". Remove it when the experiment is over");
         });
         return reasons.isEmpty()
@@ -190,12 +190,12 @@ final class Conditions {
                 : make("Warning", true, reasons.getFirst(), String.join(". ", messages));
     }
 
-    private static boolean isWeak(KvClusterSpec spec) {
+    private static boolean hasWeakQuorums(KvClusterSpec spec) {
         return !spec.ledByOne() && spec.readQuorum() + spec.writeQuorum() <= spec.replicationFactor();
     }
 
     /** Returns the condition of this type from the previous status, if any. */
-    Optional<Condition> kept(String type) {
+    Optional<Condition> previous(String type) {
         return before == null
                 ? Optional.empty()
                 : before.conditions().stream()

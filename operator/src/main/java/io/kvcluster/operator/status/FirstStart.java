@@ -17,27 +17,28 @@ final class FirstStart {
             new Problem("Starting", "the members are adopting the first ring and connecting to each other");
 
     private static final Set<String> REASONS_BEFORE = Set.of("NoRing", STARTING.reason());
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(15);
 
     private FirstStart() {}
 
     /** Whether the cluster has never been available, all members are reachable, and they are still making progress. */
-    static boolean isUnderWay(Observation world, Ring ring) {
-        KvClusterStatus before = world.cluster().getStatus();
+    static boolean isInProgress(Observation observation, Ring ring) {
+        KvClusterStatus before = observation.cluster().getStatus();
         return ring.epoch() == 1
                 && before != null
                 && before.conditions().stream()
                         .anyMatch(condition -> "Available".equals(condition.getType())
                                 && REASONS_BEFORE.contains(condition.getReason()))
                 && ring.members().stream()
-                        .allMatch(member -> world.report(member).isPresent())
-                && ring.members().stream().anyMatch(member -> changedRecently(world, member));
+                        .allMatch(member -> observation.report(member).isPresent())
+                && ring.members().stream().anyMatch(member -> changedRecently(observation, member));
     }
 
-    private static boolean changedRecently(Observation world, Member member) {
-        return world.pod(member.getName())
+    private static boolean changedRecently(Observation observation, Member member) {
+        return observation
+                .pod(member.getName())
                 .flatMap(PodView::state)
-                .filter(state -> state.steadySince().plus(PATIENCE).isAfter(world.now()))
+                .filter(state -> state.steadySince().plus(PROGRESS_TIMEOUT).isAfter(observation.now()))
                 .isPresent();
     }
 }

@@ -30,24 +30,24 @@ record Health(
         Optional<Member> leader) {
 
     /** @param wasAvailable according to the previous status */
-    static Health of(Observation world, Ring ring, boolean wasAvailable) {
-        ReplicaStates states = new ReplicaStates(world, ring);
-        Optional<Member> leader = leader(world, ring);
+    static Health of(Observation observation, Ring ring, boolean wasAvailable) {
+        ReplicaStates states = new ReplicaStates(observation, ring);
+        Optional<Member> leader = leader(observation, ring);
         PartitionCheck.Cluster cluster = new PartitionCheck.Cluster(usesRaft(states), leader.isPresent(), wasAvailable);
         int under = 0;
         List<Outage> outages = new ArrayList<>();
         for (int p = 0; p < ring.partitions(); p++) {
-            under += ring.readers(p).stream().allMatch(world::isServing) ? 0 : 1;
+            under += ring.readers(p).stream().allMatch(observation::isServing) ? 0 : 1;
             PartitionCheck.of(states, cluster, p).ifPresent(outages::add);
         }
         return new Health(
                 ring.members().stream()
-                        .filter(member -> isMissing(world, member))
+                        .filter(member -> isMissing(observation, member))
                         .toList(),
                 under,
-                OutageReport.of(world, ring, outages)
-                        .or(() -> withoutEndpoints(world))
-                        .map(outage -> FirstStart.isUnderWay(world, ring) ? FirstStart.STARTING : outage),
+                OutageReport.of(observation, ring, outages)
+                        .or(() -> withoutEndpoints(observation))
+                        .map(outage -> FirstStart.isInProgress(observation, ring) ? FirstStart.STARTING : outage),
                 MemberProblem.summary(states),
                 leader);
     }
@@ -61,8 +61,8 @@ record Health(
                         .anyMatch(PartitionHealth::usesRaft);
     }
 
-    private static Optional<Problem> withoutEndpoints(Observation world) {
-        return world.pods().values().stream().anyMatch(PodView::isReady)
+    private static Optional<Problem> withoutEndpoints(Observation observation) {
+        return observation.pods().values().stream().anyMatch(PodView::isReady)
                 ? Optional.empty()
                 : Optional.of(Problem.of(
                         "PodsNotReady",
@@ -70,18 +70,20 @@ record Health(
                         "check the pods' readiness with kubectl describe pod"));
     }
 
-    private static Optional<Member> leader(Observation world, Ring ring) {
+    private static Optional<Member> leader(Observation observation, Ring ring) {
         return ring.table().getMode() != Mode.SINGLE_LEADER
                 ? Optional.empty()
                 : ring.members().stream()
-                        .filter(world::isServing)
-                        .filter(member ->
-                                world.report(member).filter(NodeReport::leader).isPresent())
+                        .filter(observation::isServing)
+                        .filter(member -> observation
+                                .report(member)
+                                .filter(NodeReport::leader)
+                                .isPresent())
                         .findFirst();
     }
 
-    static boolean isMissing(Observation world, Member member) {
-        return !world.isServing(member) && !(isJoining(member) && isHeard(world, member));
+    static boolean isMissing(Observation observation, Member member) {
+        return !observation.isServing(member) && !(isJoining(member) && isReachable(observation, member));
     }
 
     /** A joining member receives its first ring one reconciliation after the ring is written. */
@@ -89,8 +91,8 @@ record Health(
         return member.getState() == MemberState.JOINING;
     }
 
-    private static boolean isHeard(Observation world, Member member) {
-        return world.report(member).isPresent();
+    private static boolean isReachable(Observation observation, Member member) {
+        return observation.report(member).isPresent();
     }
 
     String missingNames() {

@@ -44,7 +44,7 @@ enum MemberProblem {
 
     /** Empty for a healthy member, and for one that the operator does not reach. */
     static Optional<MemberProblem> of(ReplicaStates states, Member member) {
-        return states.world()
+        return states.observation()
                 .report(member)
                 .flatMap(report -> Stream.of(values())
                         .filter(problem -> problem.affects(states, member, report))
@@ -71,13 +71,13 @@ enum MemberProblem {
 
     private boolean affects(ReplicaStates states, Member member, NodeReport report) {
         return switch (this) {
-            case NOT_SERVING -> Health.isMissing(states.world(), member);
-            case CLOCK_SKEW -> report.clockOutOfStep();
+            case NOT_SERVING -> Health.isMissing(states.observation(), member);
+            case CLOCK_SKEW -> report.clockSkewed();
             case DISCONNECTED ->
-                isEstablished(states.world(), member)
+                isEstablished(states.observation(), member)
                         && states.ring().members().stream()
-                                .anyMatch(other ->
-                                        isEstablished(states.world(), other) && !states.areConnected(member, other));
+                                .anyMatch(other -> isEstablished(states.observation(), other)
+                                        && !states.areConnected(member, other));
             case DISK_FULL -> report.diskFull();
             case SUSPECT ->
                 report.health()
@@ -92,8 +92,8 @@ enum MemberProblem {
     }
 
     /** A joining member is still opening its connections. */
-    private static boolean isEstablished(Observation world, Member member) {
-        return member.getState() != MemberState.JOINING && world.isServing(member);
+    private static boolean isEstablished(Observation observation, Member member) {
+        return member.getState() != MemberState.JOINING && observation.isServing(member);
     }
 
     /** A replica that a move is still copying is expected to lack data. */

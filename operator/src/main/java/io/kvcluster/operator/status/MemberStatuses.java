@@ -22,34 +22,36 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds status.members from the ring members and the pods that will join. */
 final class MemberStatuses {
-    private final Observation world;
+    private final Observation observation;
     private final @Nullable KvClusterStatus before;
 
-    private MemberStatuses(Observation world, @Nullable KvClusterStatus before) {
-        this.world = world;
+    private MemberStatuses(Observation observation, @Nullable KvClusterStatus before) {
+        this.observation = observation;
         this.before = before;
     }
 
-    static List<MemberStatus> of(Observation world, @Nullable KvClusterStatus before) {
-        return new MemberStatuses(world, before).all();
+    static List<MemberStatus> of(Observation observation, @Nullable KvClusterStatus before) {
+        return new MemberStatuses(observation, before).all();
     }
 
     private List<MemberStatus> all() {
         List<MemberStatus> members = new ArrayList<>();
-        Optional<Ring> ring = world.ring();
+        Optional<Ring> ring = observation.ring();
         Set<String> named = new HashSet<>();
         ring.ifPresent(known -> known.members().forEach(member -> {
             named.add(member.getName());
             members.add(member(known, member));
         }));
-        world.shape().pods().stream().filter(pod -> !named.contains(pod)).forEach(pod -> members.add(candidate(pod)));
+        observation.layout().pods().stream()
+                .filter(pod -> !named.contains(pod))
+                .forEach(pod -> members.add(candidate(pod)));
         members.sort(Comparator.comparing(MemberStatus::name).thenComparing(MemberStatus::state));
         return members;
     }
 
     private MemberStatus member(Ring ring, Member member) {
-        boolean lost = world.hasLostStore(member);
-        MemberStatus old = old(member);
+        boolean lost = observation.hasLostStore(member);
+        MemberStatus old = previous(member);
         boolean live = live(member.getName(), old) && !lost;
         return new MemberStatus(
                 member.getName(),
@@ -62,30 +64,30 @@ final class MemberStatuses {
                 live,
                 since(live, old),
                 ring.partitionsOf(member.getStoreId()).size(),
-                world.report(member).map(NodeReport::ringEpoch).orElse(old == null ? null : old.epoch()),
+                observation.report(member).map(NodeReport::ringEpoch).orElse(old == null ? null : old.epoch()),
                 problem(ring, member, old));
     }
 
     private @Nullable String problem(Ring ring, Member member, @Nullable MemberStatus old) {
-        if (old != null && isKept(member.getName(), old)) {
+        if (old != null && isCarriedOver(member.getName(), old)) {
             return old.problem();
         }
-        return MemberProblem.of(new ReplicaStates(world, ring), member)
+        return MemberProblem.of(new ReplicaStates(observation, ring), member)
                 .map(MemberProblem::reason)
                 .orElse(null);
     }
 
     private MemberStatus candidate(String name) {
-        Optional<PodView> pod = world.pod(name);
+        Optional<PodView> pod = observation.pod(name);
         Optional<NodeReport> report = pod.flatMap(PodView::report);
-        MemberStatus old = old(name);
+        MemberStatus old = previous(name);
         boolean live = live(name, old);
         return new MemberStatus(
                 name,
                 report.map(NodeReport::storeId).filter(id -> !id.isEmpty()).orElse(old == null ? null : old.storeId()),
                 pod.map(PodView::zone).map(MemberStatuses::emptyToNull).orElse(old == null ? null : old.zone()),
                 address(name),
-                report.map(told -> told.phase().name()).orElse("PENDING"),
+                report.map(nodeReport -> nodeReport.phase().name()).orElse("PENDING"),
                 live,
                 since(live, old),
                 0,
@@ -95,20 +97,21 @@ final class MemberStatuses {
 
     /** After an operator restart, a pod keeps its previous liveness until it reports or times out. */
     private boolean live(String name, @Nullable MemberStatus old) {
-        return isKept(name, old) || world.pod(name).map(PodView::isUp).orElse(false);
+        return isCarriedOver(name, old)
+                || observation.pod(name).map(PodView::isUp).orElse(false);
     }
 
-    private boolean isKept(String name, @Nullable MemberStatus old) {
+    private boolean isCarriedOver(String name, @Nullable MemberStatus old) {
         return old != null
                 && old.live()
                 && Objects.equals(old.address(), address(name))
-                && world.pod(name).map(PodView::isUndecided).orElse(false);
+                && observation.pod(name).map(PodView::isLivenessUnknown).orElse(false);
     }
 
     /** Returns whether any member's previous status is carried over unconfirmed since the operator started. */
-    static boolean keepsAny(Observation world, @Nullable KvClusterStatus before) {
-        MemberStatuses members = new MemberStatuses(world, before);
-        return before != null && before.members().stream().anyMatch(old -> members.isKept(old.name(), old));
+    static boolean carriesOverAny(Observation observation, @Nullable KvClusterStatus before) {
+        MemberStatuses members = new MemberStatuses(observation, before);
+        return before != null && before.members().stream().anyMatch(old -> members.isCarriedOver(old.name(), old));
     }
 
     /**
@@ -116,21 +119,21 @@ final class MemberStatuses {
      * restarts on resume.
      */
     private @Nullable String since(boolean live, @Nullable MemberStatus old) {
-        if (!live && world.spec().stopped()) {
+        if (!live && observation.spec().stopped()) {
             return null;
         }
         return old != null && old.live() == live && old.since() != null
                 ? old.since()
-                : world.now().truncatedTo(ChronoUnit.MILLIS).toString();
+                : observation.now().truncatedTo(ChronoUnit.MILLIS).toString();
     }
 
     private @Nullable String address(String pod) {
-        return world.pod(pod).flatMap(PodView::address).orElse(null);
+        return observation.pod(pod).flatMap(PodView::address).orElse(null);
     }
 
     /** Finds the previous status by store ID, because a replaced store and its replacement have the same name. */
-    private @Nullable MemberStatus old(Member member) {
-        MemberStatus named = old(member.getName());
+    private @Nullable MemberStatus previous(Member member) {
+        MemberStatus named = previous(member.getName());
         return before == null
                 ? null
                 : before.members().stream()
@@ -139,7 +142,7 @@ final class MemberStatuses {
                         .orElse(named != null && named.storeId() == null ? named : null);
     }
 
-    private @Nullable MemberStatus old(String name) {
+    private @Nullable MemberStatus previous(String name) {
         return before == null
                 ? null
                 : before.members().stream()
@@ -148,10 +151,10 @@ final class MemberStatuses {
                         .orElse(null);
     }
 
-    static String versions(Observation world) {
+    static String versions(Observation observation) {
         return String.join(
                 ", ",
-                world.pods().values().stream()
+                observation.pods().values().stream()
                         .flatMap(pod -> pod.state().flatMap(WatchState::report).stream())
                         .map(NodeReport::version)
                         .filter(version -> !version.isEmpty())

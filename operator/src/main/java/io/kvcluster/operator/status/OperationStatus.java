@@ -21,15 +21,15 @@ public final class OperationStatus {
 
     private OperationStatus() {}
 
-    static Optional<Operation> of(Observation world, MoveProgress progress, @Nullable KvClusterStatus before) {
+    static Optional<Operation> of(Observation observation, MoveProgress progress, @Nullable KvClusterStatus before) {
         return switch (progress) {
-            case MoveProgress.Arrived() -> Optional.empty();
+            case MoveProgress.Complete() -> Optional.empty();
             case MoveProgress.Unknown() -> Optional.ofNullable(before == null ? null : before.operation());
-            case MoveProgress.UnderWay now -> Optional.of(of(now, before, world.now()));
+            case MoveProgress.InProgress now -> Optional.of(of(now, before, observation.now()));
         };
     }
 
-    private static Operation of(MoveProgress.UnderWay now, @Nullable KvClusterStatus status, Instant time) {
+    private static Operation of(MoveProgress.InProgress now, @Nullable KvClusterStatus status, Instant time) {
         Operation before = status == null || status.operation() == null
                 ? null
                 : status.operation().goal().equals(now.goal()) ? status.operation() : null;
@@ -43,9 +43,9 @@ public final class OperationStatus {
                 total,
                 now.bytesLeft(),
                 Math.max(before == null ? 0 : before.bytesTotal(), now.bytesLeft()),
-                now.ahead().lowestCopies(),
-                now.ahead().joining(),
-                now.ahead().leaving(),
+                now.pending().lowestCopies(),
+                now.pending().joining(),
+                now.pending().leaving(),
                 now.waitingFor().isEmpty() ? null : now.waitingFor(),
                 before == null || before.since() == null
                         ? time.truncatedTo(ChronoUnit.SECONDS).toString()
@@ -68,10 +68,10 @@ public final class OperationStatus {
         if (before != null && isReplacement(before) && (now == null || !isReplacement(now))) {
             announcements.add(new Announcement(
                     before.type() + "Done",
-                    "member replacement finished and all partitions are fully replicated: " + effort(before, time)));
+                    "member replacement finished and all partitions are fully replicated: " + summary(before, time)));
         } else if (before != null && now == null) {
             announcements.add(new Announcement(
-                    before.type() + "Done", "rebalance finished with " + before.goal() + ": " + effort(before, time)));
+                    before.type() + "Done", "rebalance finished with " + before.goal() + ": " + summary(before, time)));
         }
         if (now != null && (before == null || !before.goal().equals(now.goal()))) {
             announcements.add(new Announcement(
@@ -85,7 +85,7 @@ public final class OperationStatus {
     }
 
     /** Formats the amount of data copied and, if known, the duration. */
-    private static String effort(Operation operation, Instant end) {
+    private static String summary(Operation operation, Instant end) {
         String text = operation.copiesTotal() + " replicas copied, about " + operation.bytesTotal() + " bytes";
         if (operation.since() == null) {
             return text;

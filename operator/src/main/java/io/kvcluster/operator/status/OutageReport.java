@@ -20,7 +20,7 @@ final class OutageReport {
     private final String members;
     private final String recover;
 
-    private OutageReport(Observation world, Ring ring, Cause cause, List<Outage> all) {
+    private OutageReport(Observation observation, Ring ring, Cause cause, List<Outage> all) {
         this.ring = ring;
         this.cause = cause;
         this.outages = all.stream().filter(outage -> outage.cause() == cause).toList();
@@ -30,17 +30,17 @@ final class OutageReport {
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));
-        this.recover = "kubectl kv recover " + world.key().name() + " -n "
-                + world.key().namespace();
+        this.recover = "kubectl kv recover " + observation.key().name() + " -n "
+                + observation.key().namespace();
     }
 
     /** Empty if there are no outages. */
-    static Optional<Problem> of(Observation world, Ring ring, List<Outage> outages) {
+    static Optional<Problem> of(Observation observation, Ring ring, List<Outage> outages) {
         return outages.stream()
                 .map(Outage::cause)
                 .min(Comparator.naturalOrder())
                 .map(cause -> {
-                    OutageReport report = new OutageReport(world, ring, cause, outages);
+                    OutageReport report = new OutageReport(observation, ring, cause, outages);
                     return Problem.of(
                             cause.reason(),
                             report.partitions() + " " + report.explanation() + otherCauses(cause, outages),

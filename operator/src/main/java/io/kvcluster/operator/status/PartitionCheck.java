@@ -18,7 +18,7 @@ final class PartitionCheck {
     private static final Duration REPORT_DELAY = Duration.ofSeconds(5);
     private static final int ELECTION_ROUNDS = 4;
 
-    private final Observation world;
+    private final Observation observation;
     private final Ring ring;
     private final ReplicaStates states;
     private final Cluster cluster;
@@ -37,7 +37,7 @@ final class PartitionCheck {
     record Cluster(boolean usesRaft, boolean hasLeader, boolean wasAvailable) {}
 
     private PartitionCheck(ReplicaStates states, Cluster cluster, int partition) {
-        this.world = states.world();
+        this.observation = states.observation();
         this.ring = states.ring();
         this.states = states;
         this.cluster = cluster;
@@ -83,7 +83,10 @@ final class PartitionCheck {
     /** A leader that shuts down gracefully still votes for its successor. */
     private boolean mayVote(Member member) {
         boolean terminating = !member.getDiskGone()
-                && world.pod(member.getName()).filter(PodView::isLeaving).isPresent();
+                && observation
+                        .pod(member.getName())
+                        .filter(PodView::isTerminating)
+                        .isPresent();
         return isUp(member) || (terminating && !isReportedLeaderless());
     }
 
@@ -113,7 +116,7 @@ final class PartitionCheck {
 
     /** The member's pod runs with another store, and the ring has not recorded the loss yet. */
     private boolean hasLostVolume(Member member) {
-        return !member.getDiskGone() && world.hasLostStore(member);
+        return !member.getDiskGone() && observation.hasLostStore(member);
     }
 
     private boolean hasExcludedReplica() {
@@ -169,7 +172,7 @@ final class PartitionCheck {
         }
         boolean recovering = hasExcludedReplica()
                 || members.stream()
-                        .flatMap(member -> world.report(member).stream())
+                        .flatMap(member -> observation.report(member).stream())
                         .anyMatch(report -> report.ringEpoch() < ring.recoveryEpoch());
         return outage(recovering ? Cause.REBUILDING : Cause.NO_ELECTION, this::cannotVote);
     }
@@ -194,15 +197,16 @@ final class PartitionCheck {
 
     /** A recovery discards data, so it is requested only after every voter has been able to vote for several election timeouts. */
     private boolean hadTimeToElect(Member member) {
-        Duration grace =
-                REPORT_DELAY.plusMillis((long) ELECTION_ROUNDS * world.spec().electionTimeoutOrDefault());
+        Duration grace = REPORT_DELAY.plusMillis(
+                (long) ELECTION_ROUNDS * observation.spec().electionTimeoutOrDefault());
         return !cannotVote(member)
                 && states.health(member).isPresent()
-                && world.report(member).map(NodeReport::ringEpoch).orElse(0L) >= ring.changedEpoch(partition)
-                && world.pod(member.getName())
+                && observation.report(member).map(NodeReport::ringEpoch).orElse(0L) >= ring.changedEpoch(partition)
+                && observation
+                        .pod(member.getName())
                         .flatMap(PodView::state)
                         .map(WatchState::steadySince)
-                        .filter(since -> !since.plus(grace).isAfter(world.now()))
+                        .filter(since -> !since.plus(grace).isAfter(observation.now()))
                         .isPresent();
     }
 
@@ -234,7 +238,7 @@ final class PartitionCheck {
     }
 
     private boolean isUp(Member member) {
-        return !member.getDiskGone() && !Health.isMissing(world, member);
+        return !member.getDiskGone() && !Health.isMissing(observation, member);
     }
 
     private boolean isSuspect(Member member) {

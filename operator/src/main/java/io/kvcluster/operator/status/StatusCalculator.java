@@ -34,47 +34,49 @@ public final class StatusCalculator {
      * @param working whether this reconciliation ran steps that move the cluster towards its spec
      * @param progress progress of the ring towards the spec
      */
-    public static KvClusterStatus of(Observation world, List<Wait> waits, boolean working, MoveProgress progress) {
-        KvClusterStatus before = world.cluster().getStatus();
-        Optional<Ring> ring = world.ring();
+    public static KvClusterStatus of(
+            Observation observation, List<Wait> waits, boolean working, MoveProgress progress) {
+        KvClusterStatus before = observation.cluster().getStatus();
+        Optional<Ring> ring = observation.ring();
         boolean wasAvailable = before != null && isAvailable(before);
-        Optional<Health> health = ring.map(known -> Health.of(world, known, wasAvailable));
-        List<MemberStatus> members = MemberStatuses.of(world, before);
-        Conditions conditions = new Conditions(before, generation(world.cluster()), world.now());
-        Optional<Operation> operation = OperationStatus.of(world, progress, before);
+        Optional<Health> health = ring.map(known -> Health.of(observation, known, wasAvailable));
+        List<MemberStatus> members = MemberStatuses.of(observation, before);
+        Conditions conditions = new Conditions(before, generation(observation.cluster()), observation.now());
+        Optional<Operation> operation = OperationStatus.of(observation, progress, before);
         // A newly started operator has no node reports yet, which must not change the reported health.
-        boolean keeps = MemberStatuses.keepsAny(world, before);
-        int pods = (int)
-                world.pods().values().stream().filter(pod -> !pod.isLeaving()).count();
-        int ready = (int) world.pods().values().stream()
-                .filter(pod -> !pod.isLeaving() && pod.isReady())
+        boolean keeps = MemberStatuses.carriesOverAny(observation, before);
+        int pods = (int) observation.pods().values().stream()
+                .filter(pod -> !pod.isTerminating())
+                .count();
+        int ready = (int) observation.pods().values().stream()
+                .filter(pod -> !pod.isTerminating() && pod.isReady())
                 .count();
         List<Condition> all = new ArrayList<>();
-        if (world.spec().stopped()) {
-            all.addAll(conditions.stopped(world.pods().size()));
+        if (observation.spec().stopped()) {
+            all.addAll(conditions.stopped(observation.pods().size()));
         } else {
             Condition available = kept(keeps, conditions, "Available", () -> conditions.available(ring, health));
             Condition progressing = conditions.progressing(working, waits, operation);
             Condition degraded = kept(keeps, conditions, "Degraded", () -> conditions.degraded(health, waits));
-            boolean valid = world.effectiveSpec().problems().isEmpty();
-            boolean podsReady = ready >= world.shape().pods().size();
+            boolean valid = observation.effectiveSpec().problems().isEmpty();
+            boolean podsReady = ready >= observation.layout().pods().size();
             all.addAll(List.of(
                     conditions.ready(valid, podsReady, available, degraded, progressing),
                     available,
                     progressing,
                     degraded));
         }
-        all.add(conditions.warning(world.effectiveSpec().problems(), Optional.of(world), waits));
-        String versions = MemberStatuses.versions(world);
+        all.add(conditions.warning(observation.effectiveSpec().problems(), Optional.of(observation), waits));
+        String versions = MemberStatuses.versions(observation);
         return new KvClusterStatus(
-                generation(world.cluster()),
-                phase(world, all),
+                generation(observation.cluster()),
+                phase(observation, all),
                 pods,
                 ready,
-                ready + "/" + world.spec().replicas(),
-                world.spec().readQuorum() + "/" + world.spec().writeQuorum(),
+                ready + "/" + observation.spec().replicas(),
+                observation.spec().readQuorum() + "/" + observation.spec().writeQuorum(),
                 health.flatMap(Health::leader).map(Member::getName).orElse(null),
-                Labels.selectorText(world.key().name()),
+                Labels.selectorText(observation.key().name()),
                 !versions.isEmpty() ? versions : before == null ? null : before.version(),
                 ring.map(known -> new RingStatus(
                                 known.epoch(),
@@ -87,7 +89,7 @@ public final class StatusCalculator {
                 operation.orElse(null),
                 members,
                 all,
-                blockers(before, waits, world.now()));
+                blockers(before, waits, observation.now()));
     }
 
     /** Returns the status of a cluster that has never had a valid spec. */
@@ -122,8 +124,8 @@ public final class StatusCalculator {
     }
 
     /** Whether the Available condition has the reason RecoveryRequired. */
-    public static boolean requiresRecovery(Observation world, Ring ring) {
-        return Health.of(world, ring, true)
+    public static boolean requiresRecovery(Observation observation, Ring ring) {
+        return Health.of(observation, ring, true)
                 .outage()
                 .filter(problem -> problem.reason().equals(Outage.Cause.RAFT_DATA_LOST.reason()))
                 .isPresent();
@@ -139,14 +141,14 @@ public final class StatusCalculator {
         return is(status.conditions(), "Available");
     }
 
-    private static String phase(Observation world, List<Condition> conditions) {
-        if (world.spec().paused()) {
+    private static String phase(Observation observation, List<Condition> conditions) {
+        if (observation.spec().paused()) {
             return "Paused";
         }
-        if (world.spec().stopped()) {
-            return world.pods().isEmpty() ? "Stopped" : "Stopping";
+        if (observation.spec().stopped()) {
+            return observation.pods().isEmpty() ? "Stopped" : "Stopping";
         }
-        if (world.ring().isEmpty()) {
+        if (observation.ring().isEmpty()) {
             return "Pending";
         }
         if (!is(conditions, "Available")) {
@@ -155,13 +157,14 @@ public final class StatusCalculator {
         if (is(conditions, "Degraded")) {
             return "Degraded";
         }
-        return is(conditions, "Progressing") || world.pods().values().stream().anyMatch(PodView::isLeaving)
+        return is(conditions, "Progressing")
+                        || observation.pods().values().stream().anyMatch(PodView::isTerminating)
                 ? "Updating"
                 : "Ready";
     }
 
     private static Condition kept(boolean keeps, Conditions conditions, String type, Supplier<Condition> calculated) {
-        return (keeps ? conditions.kept(type) : Optional.<Condition>empty()).orElseGet(calculated);
+        return (keeps ? conditions.previous(type) : Optional.<Condition>empty()).orElseGet(calculated);
     }
 
     private static boolean is(List<Condition> conditions, String type) {
@@ -172,7 +175,12 @@ public final class StatusCalculator {
     private static List<Blocker> blockers(@Nullable KvClusterStatus before, List<Wait> waits, Instant now) {
         return waits.stream()
                 .map(wait -> new Blocker(
-                        wait.name(), wait.object(), wait.why(), since(before, wait, now), NEXT_CHECK, wait.remedy()))
+                        wait.name(),
+                        wait.object(),
+                        wait.message(),
+                        since(before, wait, now),
+                        NEXT_CHECK,
+                        wait.remedy()))
                 .toList();
     }
 
@@ -180,7 +188,7 @@ public final class StatusCalculator {
         return before == null
                 ? now.truncatedTo(ChronoUnit.SECONDS).toString()
                 : before.blockedBy().stream()
-                        .filter(wait::isToldBy)
+                        .filter(wait::matches)
                         .map(Blocker::since)
                         .findFirst()
                         .orElse(now.truncatedTo(ChronoUnit.SECONDS).toString());

@@ -14,7 +14,7 @@ public final class Reclaim {
     private Reclaim() {}
 
     /** Formats a quarantine time as a label value, which cannot contain colons. */
-    public static String stamp(Instant now) {
+    public static String quarantineTime(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
     }
 
@@ -30,10 +30,13 @@ public final class Reclaim {
 
     /**
      * @param clusterId the ring's cluster ID, if any; added to PVCs that a crash left unlabelled
-     * @param stamp the quarantine time, as a label value
+     * @param quarantinedAt the quarantine time, as a label value
      */
     public static List<Action> actions(
-            ReclaimPolicy policy, List<PersistentVolumeClaim> claims, Optional<String> clusterId, String stamp) {
+            ReclaimPolicy policy,
+            List<PersistentVolumeClaim> claims,
+            Optional<String> clusterId,
+            String quarantinedAt) {
         List<Action> actions = new ArrayList<>();
         for (PersistentVolumeClaim claim : claims) {
             String name = claim.getMetadata().getName();
@@ -43,12 +46,12 @@ public final class Reclaim {
                 }
                 continue;
             }
-            if (clusterId.isPresent() && Claims.clusterId(claim) == null) {
+            if (clusterId.isPresent() && Pvcs.clusterId(claim) == null) {
                 actions.add(new Label(name, Labels.CLUSTER_ID, clusterId.get()));
             }
             if (policy == ReclaimPolicy.QUARANTINE
                     && !claim.getMetadata().getLabels().containsKey(Labels.QUARANTINED)) {
-                actions.add(new Label(name, Labels.QUARANTINED, stamp));
+                actions.add(new Label(name, Labels.QUARANTINED, quarantinedAt));
             }
         }
         return actions;

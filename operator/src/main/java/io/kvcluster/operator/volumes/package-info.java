@@ -1,5 +1,5 @@
 /**
- * PVC lifecycle decisions (ADR 23), free of I/O. {@link io.kvcluster.operator.volumes.Claims} finds PVCs to label,
+ * PVC lifecycle decisions (ADR 23), free of I/O. {@link io.kvcluster.operator.volumes.Pvcs} finds PVCs to label,
  * resize or reclaim after their member has left. {@link io.kvcluster.operator.volumes.Reclaim} handles the PVCs of a
  * deleted cluster.
  *

@@ -32,7 +32,8 @@ class DeletionTest {
     private Instant now = World.NOW;
 
     private Deletion deletion() {
-        Decisions decisions = new Decisions(client, () -> now, new OperatorMetrics(new PrometheusRegistry()));
+        DecisionRecorder decisions =
+                new DecisionRecorder(client, () -> now, new OperatorMetrics(new PrometheusRegistry()));
         return new Deletion(
                 client, new StepRunner(client, new FakeNodeAdmin(), decisions, () -> World.CLUSTER_ID), () -> now);
     }
@@ -40,7 +41,7 @@ class DeletionTest {
     /** A settled cluster on the API server; the mock has no garbage collector, so pods stay until the test removes them. */
     private World cluster(String spec) {
         World world = World.settled(spec);
-        world.withStatus(StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Arrived()));
+        world.withStatus(StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete()));
         world.all(StatefulSet.class).forEach(set -> client.resource(set).create());
         world.all(PersistentVolumeClaim.class).forEach(claim -> {
             claim.getMetadata().getLabels().remove(Labels.CLUSTER_ID);

@@ -22,9 +22,9 @@ import io.kvcluster.crd.KvCluster;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.ClientService;
-import io.kvcluster.operator.resources.Difference;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.NodeStatefulSet;
+import io.kvcluster.operator.resources.ObjectDiff;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.resources.RingConfigMap;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -42,7 +42,7 @@ class ObjectWriterTest {
     private static final String SERVICES = "/api/v1/namespaces/ns/services?fieldSelector=metadata.name%3Ddemo";
 
     private final KvCluster cluster = World.justApplied("{replicas: 3}").cluster();
-    private final Service wanted = Difference.sealed(ClientService.desired(cluster));
+    private final Service wanted = ObjectDiff.withHash(ClientService.desired(cluster));
     private KubernetesClient client;
     private KubernetesMockServer server;
     private ObjectWriter writer;
@@ -55,7 +55,7 @@ class ObjectWriterTest {
                 .andReturn(201, Map.of())
                 .always();
         writer = new ObjectWriter(
-                client, new Decisions(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry())));
+                client, new DecisionRecorder(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry())));
     }
 
     @Test
@@ -142,7 +142,7 @@ class ObjectWriterTest {
 
     @Test
     void noPodIsStartedOnAClaimThatSomebodyElseMade() throws InterruptedException {
-        StatefulSet set = Difference.sealed(
+        StatefulSet set = ObjectDiff.withHash(
                 NodeStatefulSet.desired(cluster, cluster.getSpec(), "", 3, PodSettings.of(World.IMAGE)));
         server.expect()
                 .get()
@@ -173,14 +173,14 @@ class ObjectWriterTest {
     void whatAdmissionInsistsOnIsMarkedOnceAndThenCountsAsWanted() throws InterruptedException {
         Service changed = policy(wanted);
         server.expect().patch().withPath(SERVICE).andReturn(200, changed).times(2);
-        assertThat(Difference.of(wanted, changed)).isPresent();
+        assertThat(ObjectDiff.of(wanted, changed)).isPresent();
         writer.apply(cluster, wanted);
         List<String> sent = bodies("PATCH");
         assertThat(sent).hasSize(2);
         Service found = policy(Serialization.unmarshal(sent.getLast(), Service.class));
-        assertThat(Difference.of(wanted, found)).isEmpty();
+        assertThat(ObjectDiff.of(wanted, found)).isEmpty();
         found.getSpec().setType("LoadBalancer");
-        assertThat(Difference.of(wanted, found))
+        assertThat(ObjectDiff.of(wanted, found))
                 .as("what somebody changes later is put right")
                 .isPresent();
     }

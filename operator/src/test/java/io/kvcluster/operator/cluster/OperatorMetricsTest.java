@@ -27,7 +27,7 @@ class OperatorMetricsTest {
     private final OperatorMetrics metrics = new OperatorMetrics(registry);
     private final World world = World.settled("{replicas: 3}");
     private final KvClusterStatus status =
-            StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Arrived());
+            StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete());
 
     @Test
     void theDocumentListsExactlyTheMetricsThatThereAre() throws IOException {
@@ -57,7 +57,8 @@ class OperatorMetricsTest {
         metrics.cluster(key, status, false);
         assertThat(ofClusters()).containsEntry("kvcluster_operator_available", 1.0);
         world.dead("demo-1").dead("demo-2");
-        metrics.cluster(key, StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Arrived()), false);
+        metrics.cluster(
+                key, StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete()), false);
         assertThat(ofClusters()).containsEntry("kvcluster_operator_available", 0.0);
     }
 

@@ -54,7 +54,7 @@ class PodProblemsTest {
         }
         assertThat(troubles(world)).singleElement().satisfies(wait -> {
             assertThat(wait.object()).isEqualTo("Pod/demo-0");
-            assertThat(wait.why())
+            assertThat(wait.message())
                     .isEqualTo("demo-0 and 2 more: failed to pull image node:9.9-typo (ImagePullBackOff):"
                             + " Back-off pulling image of demo-0");
             assertThat(wait.remedy()).contains("spec.image");
@@ -67,7 +67,7 @@ class PodProblemsTest {
                 World.started(SPEC), "demo-1", waiting("ErrImagePull", "pull access denied for node:9.9-typo"));
         assertThat(troubles(world))
                 .singleElement()
-                .extracting(Wait::why)
+                .extracting(Wait::message)
                 .isEqualTo("demo-1: failed to pull image node:9.9-typo (ErrImagePull):"
                         + " pull access denied for node:9.9-typo");
     }
@@ -104,7 +104,7 @@ class PodProblemsTest {
                         .endLastState());
         assertThat(troubles(world))
                 .singleElement()
-                .satisfies(wait -> assertThat(wait.why())
+                .satisfies(wait -> assertThat(wait.message())
                         .endsWith("exited with code 4, last output: this store belongs to another cluster"));
     }
 
@@ -125,7 +125,7 @@ class PodProblemsTest {
                                 .endStatus()
                                 .build());
         assertThat(troubles(world)).singleElement().satisfies(wait -> {
-            assertThat(wait.why()).contains("Insufficient cpu");
+            assertThat(wait.message()).contains("Insufficient cpu");
             assertThat(wait.remedy()).contains("spec.resources.requests");
         });
     }
@@ -136,7 +136,7 @@ class PodProblemsTest {
         world.site().refuses("demo", "pods \"demo-2\" is forbidden: exceeded quota: small");
         assertThat(troubles(world)).singleElement().satisfies(wait -> {
             assertThat(wait.object()).isEqualTo("StatefulSet/demo");
-            assertThat(wait.why()).contains("exceeded quota: small");
+            assertThat(wait.message()).contains("exceeded quota: small");
         });
         assertThat(troubles(World.started(SPEC))).isEmpty();
     }

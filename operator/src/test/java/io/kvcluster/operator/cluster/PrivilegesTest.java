@@ -38,11 +38,11 @@ class PrivilegesTest {
     void eachIsRefusedWithFieldAndSetting(String pod, String named) {
         World world = World.justApplied("{replicas: 3}");
         KvClusterSpec spec = World.spec(overlay(pod));
-        assertThat(CLOSED.refused(spec, world))
+        assertThat(CLOSED.violations(spec, world))
                 .singleElement()
                 .asString()
                 .contains("spec.podTemplate.spec.", named, "podTemplates.privileged=true");
-        assertThat(new Privileges(true).refused(spec, world)).isEmpty();
+        assertThat(new Privileges(true).violations(spec, world)).isEmpty();
     }
 
     @Test
@@ -51,17 +51,18 @@ class PrivilegesTest {
                 overlay(
                         "{shareProcessNamespace: true, nodeSelector: {a: b}, containers: [{name: x,"
                                 + " image: y, securityContext: {runAsUser: 1000, capabilities: {drop: [ALL], add: [NET_BIND_SERVICE]}}}]}"));
-        assertThat(CLOSED.refused(spec, World.justApplied("{replicas: 3}"))).isEmpty();
-        assertThat(CLOSED.kept(spec)).isEmpty();
+        assertThat(CLOSED.violations(spec, World.justApplied("{replicas: 3}"))).isEmpty();
+        assertThat(CLOSED.retainedWarning(spec)).isEmpty();
     }
 
     @Test
     void whatPodsHaveTheyKeepWithAWarningAndNoMore() {
         String had = overlay("{hostNetwork: true}");
         World world = World.settled(had);
-        assertThat(CLOSED.refused(World.spec(had), world)).isEmpty();
-        assertThat(CLOSED.kept(World.spec(had)).orElseThrow().remedy()).contains("podTemplates.privileged=true");
-        assertThat(CLOSED.refused(World.spec(overlay("{hostNetwork: true, hostPID: true}")), world))
+        assertThat(CLOSED.violations(World.spec(had), world)).isEmpty();
+        assertThat(CLOSED.retainedWarning(World.spec(had)).orElseThrow().remedy())
+                .contains("podTemplates.privileged=true");
+        assertThat(CLOSED.violations(World.spec(overlay("{hostNetwork: true, hostPID: true}")), world))
                 .singleElement()
                 .asString()
                 .contains("hostPID");
@@ -78,7 +79,7 @@ class PrivilegesTest {
                         io.fabric8.kubernetes.client.utils.Serialization.asJson(
                                 World.spec(overlay("{hostNetwork: true}")))));
         assertThat(SpecRules.effectiveSpec(world.cluster()).spec()).isPresent();
-        assertThat(SpecRules.effectiveSpec(world.cluster(), spec -> CLOSED.refused(spec, world))
+        assertThat(SpecRules.effectiveSpec(world.cluster(), spec -> CLOSED.violations(spec, world))
                         .spec())
                 .isEmpty();
     }

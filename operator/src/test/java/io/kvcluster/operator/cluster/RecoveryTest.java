@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.kvcluster.crd.Blocker;
-import io.kvcluster.operator.nodeadmin.NodeReport.Led;
+import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.observation.ReportBuilder;
@@ -51,7 +51,7 @@ class RecoveryTest {
                             .getMetadata()
                             .getAnnotations())
                     .as("a recovery does not use up the hourly limit")
-                    .doesNotContainKey(Labels.GIVEN_UP);
+                    .doesNotContainKey(Labels.REPLACEMENT_TIMES);
         }
     }
 
@@ -247,8 +247,8 @@ class RecoveryTest {
         return stage.silent(down).lying(reporting((pod, told) -> told.storeId = pod.equals(down) ? "" : told.storeId));
     }
 
-    private static Map<Integer, Led> leadsAll() {
-        return IntStream.range(0, 16).boxed().collect(Collectors.toMap(p -> p, _ -> new Led(1, 1, 0)));
+    private static Map<Integer, LeaderState> leadsAll() {
+        return IntStream.range(0, 16).boxed().collect(Collectors.toMap(p -> p, _ -> new LeaderState(1, 1, 0)));
     }
 
     /** A cluster whose nodes run a release with forced recovery. */

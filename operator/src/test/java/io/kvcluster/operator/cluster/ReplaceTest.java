@@ -25,7 +25,7 @@ class ReplaceTest {
         assertThat(stage.status().phase()).isEqualTo("Ready");
         assertThat(stage.status().operation()).isNull();
         assertThat(stage.world.observe().ringMap().orElseThrow().getMetadata().getAnnotations())
-                .containsEntry(Labels.GIVEN_UP, World.NOW.toString());
+                .containsEntry(Labels.REPLACEMENT_TIMES, World.NOW.toString());
     }
 
     @Test

@@ -246,7 +246,7 @@ final class Stage {
     }
 
     String why() {
-        return String.join("; ", waits.stream().map(Wait::why).toList());
+        return String.join("; ", waits.stream().map(Wait::message).toList());
     }
 
     /** The newest that was written, whatever became of the ConfigMap. */
@@ -447,7 +447,8 @@ final class Stage {
         newest = next;
         Observation look = world.observe();
         ConfigMap map = RingConfigMap.withRing(look.ringMap().orElseThrow(), RingJson.write(next.table()));
-        ReplacedStores.times(look, next).ifPresent(times -> RingConfigMap.annotate(map, Labels.GIVEN_UP, times));
+        ReplacedStores.replacementTimes(look, next)
+                .ifPresent(times -> RingConfigMap.annotate(map, Labels.REPLACEMENT_TIMES, times));
         world.ringMap(map);
         for (int p = 0; p < next.partitions(); p++) {
             int partition = p;

@@ -53,7 +53,8 @@ class StepRunnerTest {
                 .withPath("/api/v1/namespaces/ns/events")
                 .andReturn(201, Map.of())
                 .always();
-        Decisions decisions = new Decisions(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry()));
+        DecisionRecorder decisions =
+                new DecisionRecorder(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry()));
         runner = new StepRunner(client, world.nodes(), decisions, () -> World.CLUSTER_ID);
     }
 
@@ -100,7 +101,7 @@ class StepRunnerTest {
                         .build());
         assertThat(run(plan())).singleElement().satisfies(wait -> {
             assertThat(wait.name()).isEqualTo("EvictionRefused");
-            assertThat(wait.why()).contains("demo-0", "The disruption budget theirs needs 3");
+            assertThat(wait.message()).contains("demo-0", "The disruption budget theirs needs 3");
         });
     }
 
@@ -162,7 +163,8 @@ class StepRunnerTest {
                 .withName("demo")
                 .endMetadata()
                 .build();
-        Decisions decisions = new Decisions(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry()));
+        DecisionRecorder decisions =
+                new DecisionRecorder(client, () -> World.NOW, new OperatorMetrics(new PrometheusRegistry()));
         List<Step> routine = List.of(
                 new Step.PushRing(new Publication(ring, Map.of()), List.of()),
                 new Step.AdvanceRing(ring, "partition 1 starts moving", true),
@@ -182,8 +184,8 @@ class StepRunnerTest {
                 new Step.RestartPod("demo-0", "uid", "its template is outdated", true),
                 new Step.ForcedRecovery(ring, "summary"));
 
-        routine.forEach(step -> decisions.done(cluster, step));
-        milestones.forEach(step -> decisions.done(cluster, step));
+        routine.forEach(step -> decisions.stepSucceeded(cluster, step));
+        milestones.forEach(step -> decisions.stepSucceeded(cluster, step));
 
         assertThat(bodies("POST"))
                 .map(body -> Serialization.unmarshal(body, Event.class).getReason())
@@ -206,7 +208,7 @@ class StepRunnerTest {
                         .build());
         assertThat(run(plan())).singleElement().satisfies(wait -> {
             assertThat(wait.name()).isEqualTo("RestartPodFailed");
-            assertThat(wait.why()).contains("failed to restart Pod/demo-0", "no right to evict pods");
+            assertThat(wait.message()).contains("failed to restart Pod/demo-0", "no right to evict pods");
         });
     }
 

@@ -6,12 +6,12 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.kvcluster.operator.observation.World;
-import io.kvcluster.operator.resources.Difference;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.NodeStatefulSet;
+import io.kvcluster.operator.resources.ObjectDiff;
 import io.kvcluster.operator.resources.PodSettings;
-import io.kvcluster.operator.resources.ZoneTerm;
+import io.kvcluster.operator.resources.ZoneAffinity;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,8 +36,8 @@ class ZonesTest {
                     world.cluster().getSpec(),
                     zone,
                     1,
-                    PodSettings.of(World.IMAGE).holdingZone(false));
-            return Difference.sealed(new StatefulSetBuilder(set)
+                    PodSettings.of(World.IMAGE).withZonePinning(false));
+            return ObjectDiff.withHash(new StatefulSetBuilder(set)
                     .editSpec()
                     .withTemplate(old.getSpec().getTemplate())
                     .endSpec()
@@ -51,7 +51,7 @@ class ZonesTest {
                 .plan(world.observe()).steps().stream()
                         .flatMap(step -> step instanceof Step.Apply apply
                                         && apply.desired() instanceof StatefulSet set
-                                        && ZoneTerm.isHeld(
+                                        && ZoneAffinity.isPinned(
                                                 set.getSpec().getTemplate().getSpec(),
                                                 KEY,
                                                 set.getMetadata().getLabels().get(Labels.ZONE))

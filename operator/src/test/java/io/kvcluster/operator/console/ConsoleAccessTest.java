@@ -20,7 +20,7 @@ class ConsoleAccessTest {
         for (int i = 0; i < headers.length; i += 2) {
             sent.put(headers[i], List.of(headers[i + 1]));
         }
-        return Console.refused(access, InetAddress.getByName(address), sent)
+        return Console.checkAccess(access, InetAddress.getByName(address), sent)
                 .<Map<String, Object>>map(
                         problem -> Map.of("code", problem.reason().code(), "detail", problem.detail()))
                 .orElse(Map.of());

@@ -131,7 +131,7 @@ class ConsoleCheck {
                 .serveAll();
         console.sees();
         tellStatus(
-                new MoveProgress.UnderWay(
+                new MoveProgress.InProgress(
                         "ScaleUp", "6 members", moving.length, 40, 3 << 20, "a proof", ConsoleFixture.AHEAD),
                 new Wait(
                         Check.WAITING_FOR_MEMBERS,

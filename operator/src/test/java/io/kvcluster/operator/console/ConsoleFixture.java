@@ -3,7 +3,7 @@ package io.kvcluster.operator.console;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kvcluster.operator.moves.MoveProgress;
-import io.kvcluster.operator.observation.LastPasses;
+import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.observation.World;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -17,11 +17,11 @@ import java.time.Instant;
 
 /** The console on a free port of loopback, before a world of which everything may be changed. */
 final class ConsoleFixture implements AutoCloseable {
-    static final MoveProgress.Ahead AHEAD =
-            new MoveProgress.Ahead(java.util.List.of("demo-4", "demo-5"), java.util.List.of("demo-0"), 2);
+    static final MoveProgress.PendingChanges AHEAD =
+            new MoveProgress.PendingChanges(java.util.List.of("demo-4", "demo-5"), java.util.List.of("demo-0"), 2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    final LastPasses lastPasses = new LastPasses();
+    final LatestReconciliations lastPasses = new LatestReconciliations();
     final PrometheusRegistry registry = new PrometheusRegistry();
     final World world;
     volatile boolean live = true;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.nodeadmin.Liveness;
-import io.kvcluster.operator.nodeadmin.NodeReport.Led;
+import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.ReportBuilder;
@@ -285,8 +285,8 @@ class ConsoleTest {
     @Test
     void theMappingNamesTheLeaderOfTheLatestTerm() {
         int partition = console.world.ring().partitionOf("k".getBytes(StandardCharsets.UTF_8));
-        leads("demo-1", partition, new Led(2, 10, 3));
-        leads("demo-2", partition, new Led(2, 9, 0));
+        leads("demo-1", partition, new LeaderState(2, 10, 3));
+        leads("demo-2", partition, new LeaderState(2, 9, 0));
         JsonNode mapping = console.sees().json("/mapping?key=k");
         assertThat(mapping.path("leader").textValue()).isEqualTo("demo-1");
         assertThat(mapping.path("term").textValue()).isEqualTo("2.10");
@@ -295,7 +295,7 @@ class ConsoleTest {
         assertThat(node.path("lag").intValue()).isEqualTo(3);
     }
 
-    private void leads(String pod, int partition, Led group) {
+    private void leads(String pod, int partition, LeaderState group) {
         console.world.load(pod, new Load(0, 1L << 40, 1L << 40, 0, 0, 0, Map.of(partition, group)));
     }
 
@@ -439,7 +439,7 @@ class ConsoleTest {
                         look,
                         List.of(new Wait(Check.QUORUM_RULE, "Pod/demo-0", "too few are live", "demo-1 back")),
                         true,
-                        new MoveProgress.UnderWay("ScaleUp", "6 members", 8, 40, 1 << 30, "", ConsoleFixture.AHEAD)),
+                        new MoveProgress.InProgress("ScaleUp", "6 members", 8, 40, 1 << 30, "", ConsoleFixture.AHEAD)),
                 World.NOW);
         JsonNode cluster = console.json(ONE);
         assertThat(cluster.get("phase").textValue()).isEqualTo("Degraded");

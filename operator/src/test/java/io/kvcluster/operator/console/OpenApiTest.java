@@ -109,7 +109,7 @@ class OpenApiTest {
                         look,
                         List.of(new Wait(Check.QUORUM_RULE, "Pod/demo-0", "too few", "more")),
                         true,
-                        new MoveProgress.UnderWay(
+                        new MoveProgress.InProgress(
                                 "ScaleUp", "6 members", 64, 40, 1 << 30, "proofs of copies", ConsoleFixture.AHEAD)),
                 World.NOW);
     }

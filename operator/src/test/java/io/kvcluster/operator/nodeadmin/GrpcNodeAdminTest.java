@@ -85,7 +85,7 @@ class GrpcNodeAdminTest {
         assertThat(report.phase()).isEqualTo(NodeReport.Phase.SERVING);
         assertThat(report.ringEpoch()).isEqualTo(1);
         assertThat(report.peers()).containsEntry("bb", true);
-        assertThat(state().heardAt()).contains(time.instant());
+        assertThat(state().lastReportAt()).contains(time.instant());
     }
 
     @Test
@@ -157,7 +157,7 @@ class GrpcNodeAdminTest {
         node.says(report(1));
         awaitLiveness(Liveness.UP);
         assertThat(state().report().orElseThrow().moves()).isEqualTo(NodeReport.Moves.UNKNOWN);
-        assertThat(NodeReport.Moves.UNKNOWN.follows()).isFalse();
+        assertThat(NodeReport.Moves.UNKNOWN.supported()).isFalse();
         assertThat(NodeReport.Moves.UNKNOWN.drain()).isEmpty();
     }
 

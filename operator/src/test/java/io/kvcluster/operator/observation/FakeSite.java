@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A Kubernetes cluster whose answers a test sets. */
-public final class FakeSite implements Site {
+public final class FakeSite implements KubernetesLookup {
     private final Map<String, String> zones = new HashMap<>();
     private final Map<String, String> refusals = new HashMap<>();
     private boolean givesUserIds;
@@ -29,17 +29,17 @@ public final class FakeSite implements Site {
     }
 
     @Override
-    public boolean givesUserIds(String namespace) {
+    public boolean assignsUserIds(String namespace) {
         return givesUserIds;
     }
 
     @Override
-    public Optional<String> label(String node, String key) {
+    public Optional<String> nodeLabel(String node, String key) {
         return Optional.ofNullable(zones.get(node));
     }
 
     @Override
-    public Optional<String> refusal(StatefulSet set) {
+    public Optional<String> podCreationError(StatefulSet set) {
         return Optional.ofNullable(refusals.get(set.getMetadata().getName()));
     }
 }

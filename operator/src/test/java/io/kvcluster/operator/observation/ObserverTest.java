@@ -75,7 +75,7 @@ class ObserverTest {
                 .create();
         Observation seen = observe();
         assertThat(seen.pods()).containsOnlyKeys("demo-0", "demo-1", "demo-2");
-        assertThat(seen.plain())
+        assertThat(seen.supportingObjects())
                 .singleElement()
                 .satisfies(
                         service -> assertThat(service.getMetadata().getName()).isEqualTo("demo"));

@@ -20,7 +20,6 @@ import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.resources.ClientService;
 import io.kvcluster.operator.resources.ClusterKey;
-import io.kvcluster.operator.resources.Difference;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.NodeDisruptionBudget;
@@ -28,6 +27,7 @@ import io.kvcluster.operator.resources.NodeNetworkPolicy;
 import io.kvcluster.operator.resources.NodeServiceAccount;
 import io.kvcluster.operator.resources.NodeStatefulSet;
 import io.kvcluster.operator.resources.NodesService;
+import io.kvcluster.operator.resources.ObjectDiff;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.resources.PruneProtection;
 import io.kvcluster.operator.resources.RingConfigMap;
@@ -142,7 +142,8 @@ public final class World implements ResourceReader {
     }
 
     public List<String> expectedPods() {
-        return Shape.of("demo", cluster.getSpec(), Optional.empty(), List.of()).pods();
+        return PodLayout.of("demo", cluster.getSpec(), Optional.empty(), List.of())
+                .pods();
     }
 
     // What is different from the healthy world.
@@ -208,21 +209,21 @@ public final class World implements ResourceReader {
     /** The StatefulSets (and all else) as the spec of now wants them; the pods stay as they are. */
     public World objectsAsDesired() {
         objects.clear();
-        objects.add(Difference.sealed(NodeServiceAccount.desired(cluster)));
-        objects.add(Difference.sealed(NodesService.desired(cluster)));
-        objects.add(Difference.sealed(ClientService.desired(cluster)));
-        objects.add(Difference.sealed(NodeDisruptionBudget.desired(
+        objects.add(ObjectDiff.withHash(NodeServiceAccount.desired(cluster)));
+        objects.add(ObjectDiff.withHash(NodesService.desired(cluster)));
+        objects.add(ObjectDiff.withHash(ClientService.desired(cluster)));
+        objects.add(ObjectDiff.withHash(NodeDisruptionBudget.desired(
                 cluster,
                 cluster.getSpec().replicas(),
-                NodeDisruptionBudget.spare(
+                NodeDisruptionBudget.tolerableDisruptions(
                         cluster.getSpec().replicationFactor(),
                         cluster.getSpec().readQuorum(),
                         cluster.getSpec().writeQuorum()))));
-        objects.add(Difference.sealed(NodeNetworkPolicy.desired(cluster, "")));
+        objects.add(ObjectDiff.withHash(NodeNetworkPolicy.desired(cluster, "")));
         if (ringMap == null) {
             ringMap = RingConfigMap.skeleton(cluster);
         }
-        Shape.of("demo", cluster.getSpec(), RingRecord.of(ringMap, "demo").written(), List.of())
+        PodLayout.of("demo", cluster.getSpec(), RingRecord.of(ringMap, "demo").written(), List.of())
                 .podsByZone()
                 .forEach((zone, count) -> objects.add(statefulSet(zone, count)));
         rememberSpec();
@@ -528,7 +529,7 @@ public final class World implements ResourceReader {
                 .map(pod -> new NewMember(
                         pod, storeId(pod), 1, Names.address(new ClusterKey("ns", "demo"), pod), zone(pod)))
                 .toList();
-        return ((RingChange.Made) RingChange.first(new RingChange.First(
+        return ((RingChange.Created) RingChange.first(new RingChange.InitialRing(
                         "demo",
                         CLUSTER_ID,
                         members,
@@ -604,7 +605,7 @@ public final class World implements ResourceReader {
         StatefulSet set = NodeStatefulSet.desired(cluster, cluster.getSpec(), zone, count, PodSettings.of(IMAGE));
         List<PersistentVolumeClaim> templates = set.getSpec().getVolumeClaimTemplates();
         set.getSpec().setVolumeClaimTemplates(List.of());
-        StatefulSet sealed = Difference.sealed(set);
+        StatefulSet sealed = ObjectDiff.withHash(set);
         sealed.getSpec().setVolumeClaimTemplates(templates);
         sealed.getMetadata().setUid("uid-" + sealed.getMetadata().getName());
         sealed.getMetadata().setGeneration(1L);

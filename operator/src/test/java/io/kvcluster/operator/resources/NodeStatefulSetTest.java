@@ -119,7 +119,7 @@ class NodeStatefulSetTest {
                     assertThat(expression.getValues()).containsExactly("a");
                 }));
         assertThat(terms.getFirst().getMatchExpressions()).hasSize(2);
-        assertThat(ZoneTerm.isHeld(set.getSpec().getTemplate().getSpec(), "rack", "a"))
+        assertThat(ZoneAffinity.isPinned(set.getSpec().getTemplate().getSpec(), "rack", "a"))
                 .isTrue();
     }
 
@@ -127,7 +127,7 @@ class NodeStatefulSetTest {
     void anOverlayWithoutAffinityDoesNotTakeTheZoneAway() {
         StatefulSet set =
                 desired("{replicas: 3, topology: {zones: [a, b]}, podTemplate: {spec: {affinity: null}}}", "a");
-        assertThat(ZoneTerm.isHeld(set.getSpec().getTemplate().getSpec(), "topology.kubernetes.io/zone", "a"))
+        assertThat(ZoneAffinity.isPinned(set.getSpec().getTemplate().getSpec(), "topology.kubernetes.io/zone", "a"))
                 .isTrue();
     }
 

@@ -77,7 +77,7 @@ class PlainObjectsTest {
 
     @Test
     void anObjectDiffersWhereAWantedFieldDoesAndNowhereElse() {
-        Service wanted = Difference.sealed(ClientService.desired(CLUSTER));
+        Service wanted = ObjectDiff.withHash(ClientService.desired(CLUSTER));
         Service found = new ServiceBuilder(wanted)
                 .editMetadata()
                 .addToLabels("of", "somebody")
@@ -87,7 +87,7 @@ class PlainObjectsTest {
                 .withClusterIP("10.0.0.1")
                 .endSpec()
                 .build();
-        assertThat(Difference.of(wanted, found)).isEmpty();
+        assertThat(ObjectDiff.of(wanted, found)).isEmpty();
         Service edited = new ServiceBuilder(found)
                 .editSpec()
                 .editFirstPort()
@@ -95,23 +95,24 @@ class PlainObjectsTest {
                 .endPort()
                 .endSpec()
                 .build();
-        assertThat(Difference.of(wanted, edited)).contains(".spec.ports[0].port");
+        assertThat(ObjectDiff.of(wanted, edited)).contains(".spec.ports[0].port");
     }
 
     @Test
     void aFieldThatIsNoLongerWantedShowsInTheHash() {
-        Service before = Difference.sealed(new ServiceBuilder(ClientService.desired(CLUSTER))
+        Service before = ObjectDiff.withHash(new ServiceBuilder(ClientService.desired(CLUSTER))
                 .editSpec()
                 .withSessionAffinity("ClientIP")
                 .endSpec()
                 .build());
-        assertThat(Difference.of(Difference.sealed(ClientService.desired(CLUSTER)), before))
+        assertThat(ObjectDiff.of(ObjectDiff.withHash(ClientService.desired(CLUSTER)), before))
                 .hasValueSatisfying(path -> assertThat(path).contains("desired-hash"));
     }
 
     private static int spare(int copies, int read, int write) {
         return copies
-                - NodeDisruptionBudget.desired(CLUSTER, copies, NodeDisruptionBudget.spare(copies, read, write))
+                - NodeDisruptionBudget.desired(
+                                CLUSTER, copies, NodeDisruptionBudget.tolerableDisruptions(copies, read, write))
                         .getSpec()
                         .getMinAvailable()
                         .getIntVal();

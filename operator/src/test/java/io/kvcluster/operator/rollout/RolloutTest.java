@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.kvcluster.operator.nodeadmin.Liveness;
-import io.kvcluster.operator.nodeadmin.NodeReport.Led;
+import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
@@ -271,7 +271,7 @@ class RolloutTest {
         updated(world, "demo-2");
         Wait wait = held(world);
         assertThat(wait.name()).isEqualTo("QuorumRule");
-        assertThat(wait.why()).contains("without demo-0", "1 others live, 2 required");
+        assertThat(wait.message()).contains("without demo-0", "1 others live, 2 required");
     }
 
     @Test
@@ -320,7 +320,7 @@ class RolloutTest {
     void aSuspectReplicaRestartsBeforeTheReplicasThatServeItsReads() {
         World world = changed().edit("demo-2", report -> report.health = health(Set.of(), Set.of(), Set.of(7)));
         assertThat(restarted(world)).isEqualTo("demo-2");
-        assertThat(held(updated(world, "demo-2")).why()).contains("partition 7", "can serve reads");
+        assertThat(held(updated(world, "demo-2")).message()).contains("partition 7", "can serve reads");
         assertThat(restarted(world.serve("demo-2"))).isEqualTo("demo-0");
     }
 
@@ -328,8 +328,8 @@ class RolloutTest {
     void noCompleteReplicaRestartsWhileALeaderRestoresAnIncompleteOne() {
         World world = updated(changed(), "demo-2")
                 .edit("demo-2", report -> report.health = health(Set.of(), Set.of(7), Set.of()))
-                .load("demo-0", new Load(0, 0, 0, 0, 0, 0, Map.of(7, new Led(1, 1, 0))));
-        assertThat(held(world).why()).contains("partition 7", "elect a Raft leader");
+                .load("demo-0", new Load(0, 0, 0, 0, 0, 0, Map.of(7, new LeaderState(1, 1, 0))));
+        assertThat(held(world).message()).contains("partition 7", "elect a Raft leader");
     }
 
     @Test
@@ -355,7 +355,7 @@ class RolloutTest {
                 .withSpec("{replicas: 5, image: 'node:2'}")
                 .objectsAsDesired();
         updated(world, "demo-0").edit("demo-0", report -> report.peers.replaceAll((_, _) -> false));
-        assertThat(held(world).why()).contains("reach each other");
+        assertThat(held(world).message()).contains("reach each other");
     }
 
     @Test
@@ -380,7 +380,7 @@ class RolloutTest {
 
     private static Wait held(World world) {
         Rollout.Decision decision = Rollout.next(world.observe());
-        assertThat(decision).isInstanceOf(Rollout.Held.class);
-        return ((Rollout.Held) decision).reason();
+        assertThat(decision).isInstanceOf(Rollout.Blocked.class);
+        return ((Rollout.Blocked) decision).reason();
     }
 }

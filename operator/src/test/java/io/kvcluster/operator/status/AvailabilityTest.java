@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.operator.moves.MoveProgress;
-import io.kvcluster.operator.nodeadmin.NodeReport.Led;
+import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
@@ -399,7 +399,8 @@ class AvailabilityTest {
     }
 
     private void leads(String pod, long term, Set<Integer> partitions) {
-        Map<Integer, Led> led = partitions.stream().collect(Collectors.toMap(p -> p, _ -> new Led(1, term, 0)));
+        Map<Integer, LeaderState> led =
+                partitions.stream().collect(Collectors.toMap(p -> p, _ -> new LeaderState(1, term, 0)));
         world.load(pod, new Load(0, 0, 0, 0, 0, 0, led)).edit(pod, report -> report.leader = partitions.size() > 4);
     }
 
@@ -438,6 +439,6 @@ class AvailabilityTest {
     }
 
     private KvClusterStatus status() {
-        return StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Arrived());
+        return StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete());
     }
 }

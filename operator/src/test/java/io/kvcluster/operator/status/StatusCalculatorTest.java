@@ -102,9 +102,9 @@ class StatusCalculatorTest {
     void waitsKeepTheTimeTheyBegan() {
         World world = World.settled(SPEC).store("demo-1", "00000000deadbeef");
         KvClusterStatus first =
-                StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Arrived());
+                StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete());
         world.withStatus(first).later(World.NOW.plusSeconds(3600));
-        assertThat(StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Arrived()))
+        assertThat(StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete()))
                 .isEqualTo(first);
         assertThat(first.blockedBy().getFirst().since()).isEqualTo("2026-03-01T12:00:00Z");
         assertThat(first.blockedBy().getFirst().message()).isEqualTo("its disk is gone");
@@ -204,10 +204,11 @@ class StatusCalculatorTest {
         assertThat(status(world).operation()).isNull();
     }
 
-    private static final MoveProgress.Ahead AHEAD = new MoveProgress.Ahead(List.of("demo-3"), List.of("demo-0"), 2);
+    private static final MoveProgress.PendingChanges AHEAD =
+            new MoveProgress.PendingChanges(List.of("demo-3"), List.of("demo-0"), 2);
 
     private static MoveProgress underWay(String goal, int copiesLeft, String waitingFor) {
-        return new MoveProgress.UnderWay("ScaleUp", goal, 2, copiesLeft, copiesLeft * 100L, waitingFor, AHEAD);
+        return new MoveProgress.InProgress("ScaleUp", goal, 2, copiesLeft, copiesLeft * 100L, waitingFor, AHEAD);
     }
 
     @Test
@@ -266,7 +267,7 @@ class StatusCalculatorTest {
     void aPodWithAnotherDiskIsNotLiveAndDegradesTheCluster() {
         World world = World.settled(SPEC).store("demo-1", "00000000deadbeef");
         KvClusterStatus status =
-                StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Arrived());
+                StatusCalculator.of(world.observe(), List.of(STORE_LOST), false, new MoveProgress.Complete());
         assertThat(member(status, "demo-1").state()).isEqualTo("LOST_STORE");
         assertThat(member(status, "demo-1").live()).isFalse();
         assertThat(member(status, "demo-1").storeId()).isEqualTo(World.storeId("demo-1"));
@@ -310,7 +311,7 @@ class StatusCalculatorTest {
                 world.observe(),
                 List.of(new Wait(Check.CHANGE_HELD, "spec.replicas", "spec.replicas is 5 but 3", "set it back")),
                 false,
-                new MoveProgress.Arrived());
+                new MoveProgress.Complete());
         assertThat(conditions(status)).contains("Warning=True ChangeHeld", "Progressing=False Settled");
         assertThat(condition(status, "Warning").getMessage()).contains("spec.replicas is 5 but 3", "set it back");
         assertThat(status.ready()).isEqualTo("3/5");
@@ -344,13 +345,13 @@ class StatusCalculatorTest {
                 world.observe(),
                 List.of(new Wait(Check.PAUSED, "spec.paused", "nothing is done", "unset it")),
                 false,
-                new MoveProgress.Arrived());
+                new MoveProgress.Complete());
         assertThat(status.phase()).isEqualTo("Paused");
         assertThat(conditions(status)).contains("Progressing=False Paused");
     }
 
     private static KvClusterStatus status(World world) {
-        return StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Arrived());
+        return StatusCalculator.of(world.observe(), List.of(), false, new MoveProgress.Complete());
     }
 
     private static MemberStatus member(KvClusterStatus status, String name) {

@@ -7,13 +7,18 @@ import java.util.List;
  *
  * @param copyEpoch identifies the move
  * @param complete all data is durable and the replica serves requests
- * @param exchanged non-suspect stores with which a repair session completed under a ring epoch of at least {@code
+ * @param repairedWith non-suspect stores with which a repair session completed under a ring epoch of at least {@code
  *     copyEpoch}
- * @param met all stores with which such a session completed, including suspect ones
+ * @param repairedWithIncludingSuspect all stores with which such a session completed, including suspect ones
  */
-public record CopyProof(int partition, long copyEpoch, boolean complete, List<String> exchanged, List<String> met) {
+public record CopyProof(
+        int partition,
+        long copyEpoch,
+        boolean complete,
+        List<String> repairedWith,
+        List<String> repairedWithIncludingSuspect) {
     public CopyProof {
-        exchanged = List.copyOf(exchanged);
-        met = List.copyOf(met);
+        repairedWith = List.copyOf(repairedWith);
+        repairedWithIncludingSuspect = List.copyOf(repairedWithIncludingSuspect);
     }
 }

@@ -15,9 +15,9 @@ final class CopyRule {
     private CopyRule() {}
 
     /** Returns the first missing proof, or empty if all proofs are present. */
-    static Optional<String> missing(Ring ring, int partition, Reports reports) {
+    static Optional<String> missingProof(Ring ring, int partition, MemberReports reports) {
         for (Member prover : provers(ring, partition)) {
-            Optional<String> missing = missing(ring, partition, prover, reports);
+            Optional<String> missing = missingProof(ring, partition, prover, reports);
             if (missing.isPresent()) {
                 return missing;
             }
@@ -35,9 +35,9 @@ final class CopyRule {
      */
     static List<Member> provers(Ring ring, int partition) {
         List<Member> target = ring.target(partition);
-        boolean enough = ring.hasSingleLeader(partition)
-                || (!ring.targetHasSingleLeader(partition) && keepsEnough(ring, partition));
-        return enough
+        boolean joinersSuffice = ring.hasSingleLeader(partition)
+                || (!ring.targetHasSingleLeader(partition) && preservesQuorumOverlap(ring, partition));
+        return joinersSuffice
                 ? target.stream()
                         .filter(member -> ring.joins(partition, member.getStoreId()))
                         .toList()
@@ -49,7 +49,7 @@ final class CopyRule {
      * same level before the move. In the worst case min(W, N-R+1) of the N source replicas hold the value, and all
      * departing replicas are among them. Joining replicas hold it after the copy.
      */
-    private static boolean keepsEnough(Ring ring, int partition) {
+    private static boolean preservesQuorumOverlap(Ring ring, int partition) {
         int before = ring.replicas(partition).size();
         int after = ring.target(partition).size();
         int majority = before / 2 + 1;
@@ -58,11 +58,11 @@ final class CopyRule {
         int readAfter = ring.targetRead(partition);
         boolean promisedAfter = readAfter + ring.targetWrite(partition) > after;
         boolean promised = read + write > before;
-        return keepsEnough(before, majority, majority, after / 2 + 1)
-                && (!promisedAfter || (promised && keepsEnough(before, read, write, readAfter)));
+        return preservesQuorumOverlap(before, majority, majority, after / 2 + 1)
+                && (!promisedAfter || (promised && preservesQuorumOverlap(before, read, write, readAfter)));
     }
 
-    private static boolean keepsEnough(int replicas, int read, int write, int readAfter) {
+    private static boolean preservesQuorumOverlap(int replicas, int read, int write, int readAfter) {
         return Math.min(write, replicas - read + 1) >= replicas - readAfter + 1;
     }
 
@@ -71,17 +71,17 @@ final class CopyRule {
      * max(R, N-W+1)} non-suspect source replicas, counting itself if it is one. A lost member does not lower that
      * number; if fewer replicas survive, all survivors are required.
      */
-    private static Optional<String> missing(Ring ring, int partition, Member prover, Reports reports) {
-        Optional<CopyProof> copy = reports.copy(ring, partition, prover);
+    private static Optional<String> missingProof(Ring ring, int partition, Member prover, MemberReports reports) {
+        Optional<CopyProof> copy = reports.copyProof(ring, partition, prover);
         if (copy.isEmpty()) {
             return Optional.of(prover.getName() + " has not reported the progress of its copy yet");
         }
         if (!copy.get().complete()) {
             return Optional.of(prover.getName() + " has not completed its copy yet");
         }
-        Set<String> exchanged = new HashSet<>(copy.get().exchanged());
+        Set<String> exchanged = new HashSet<>(copy.get().repairedWith());
         exchanged.add(prover.getStoreId());
-        Set<String> met = new HashSet<>(copy.get().met());
+        Set<String> met = new HashSet<>(copy.get().repairedWithIncludingSuspect());
         met.addAll(exchanged);
         List<Member> old = ring.replicas(partition);
         QuorumNeeds needs = ring.needs(partition);
@@ -95,7 +95,7 @@ final class CopyRule {
                     + " required source replicas");
         }
         return old.stream()
-                .filter(member -> reports.live(member) && !met.contains(member.getStoreId()))
+                .filter(member -> reports.isLive(member) && !met.contains(member.getStoreId()))
                 .map(member ->
                         prover.getName() + " has not completed repair with " + member.getName() + ", which is live")
                 .findFirst();

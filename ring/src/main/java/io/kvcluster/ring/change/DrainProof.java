@@ -17,7 +17,7 @@ public record DrainProof(
      * Returns the reason why this does not prove that the member is drained, or empty if it does. The proof is matched
      * by store ID and incarnation, never by pod name.
      */
-    public Optional<String> obstacle(Ring ring, Member member) {
+    public Optional<String> rejectionReason(Ring ring, Member member) {
         if (!storeId.equals(member.getStoreId())) {
             return Optional.of("the drain proof is for store " + storeId + ", not " + member.getStoreId());
         }
@@ -29,7 +29,7 @@ public record DrainProof(
         if (owned > 0) {
             return Optional.of("the ring still assigns it " + owned + " partitions");
         }
-        long changed = lastChange(ring);
+        long changed = lastChangedEpoch(ring);
         if (epoch < changed) {
             return Optional.of(
                     "the drain proof is from epoch " + epoch + ", but partitions changed in epoch " + changed);
@@ -41,7 +41,7 @@ public record DrainProof(
         return Optional.empty();
     }
 
-    private static long lastChange(Ring ring) {
+    private static long lastChangedEpoch(Ring ring) {
         long last = 0;
         for (int p = 0; p < ring.partitions(); p++) {
             last = Math.max(last, ring.changedEpoch(p));

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 
 /**
  * The ring change with which an administrator accepts the loss of acknowledged writes (ADR 29). It marks the lost members' disks as gone
- * without the checks of {@link Brakes}; {@link RingMachine} then rebuilds their partitions from the surviving replicas.
+ * without the checks of {@link ReplacementChecks}; {@link RingMachine} then rebuilds their partitions from the surviving replicas.
  */
 public final class ForcedRecovery {
     private ForcedRecovery() {}
@@ -49,17 +49,20 @@ public final class ForcedRecovery {
         Predicate<Member> survives = member -> !member.getDiskGone() && !lost.contains(member.getStoreId());
         return ring.members().stream()
                 .filter(member -> !member.getDiskGone() && lost.contains(member.getStoreId()))
-                .anyMatch(member ->
-                        Brakes.minority(ring.members(), survives, true).isPresent()
-                                || Brakes.tooFewReplicas(ring, member, survives).isPresent()
-                                || blocksOtherReplacement(ring, member));
+                .anyMatch(member -> ReplacementChecks.checkLiveMajority(ring.members(), survives, true)
+                                .isPresent()
+                        || ReplacementChecks.checkHealthyReplicas(ring, member, survives)
+                                .isPresent()
+                        || blocksOtherReplacement(ring, member));
     }
 
     /** The member waits for another replacement, which in turn waits for the member to receive its partitions. */
     private static boolean blocksOtherReplacement(Ring ring, Member member) {
         boolean receives = member.getState() == MemberState.JOINING
                 || ring.moving().stream().anyMatch(p -> ring.joins(p, member.getStoreId()));
-        return receives && Brakes.otherReplacement(ring.members(), member).isPresent();
+        return receives
+                && ReplacementChecks.replacementInOtherDomain(ring.members(), member)
+                        .isPresent();
     }
 
     /**
@@ -148,12 +151,12 @@ public final class ForcedRecovery {
     private static Partition afterRecovery(Ring ring, int partition, Set<String> excluded) {
         Partition moving = ring.table().getPartitions(partition);
         if (allIn(ring.target(partition), excluded)) {
-            return MoveStep.stayed(moving);
+            return MoveStep.settledOnSource(moving);
         }
         if (allIn(ring.replicas(partition), excluded)) {
-            return MoveStep.arrived(moving);
+            return MoveStep.settledOnTarget(moving);
         }
-        return moving.getMove().getPhase() == MovePhase.COPY ? MoveStep.stayed(moving) : moving;
+        return moving.getMove().getPhase() == MovePhase.COPY ? MoveStep.settledOnSource(moving) : moving;
     }
 
     private static boolean allIn(List<Member> members, Set<String> stores) {

@@ -4,6 +4,6 @@ package io.kvcluster.ring.change;
  * A store's report on the Raft group of a moving partition.
  *
  * @param changedEpoch the partition's changed epoch in the ring that the store used for this report
- * @param waits the store has Raft entries, and none is known to have been committed by the members of that ring
+ * @param awaitsCommit the store has Raft entries, and none is known to have been committed by the members of that ring
  */
-public record GroupReport(int partition, long changedEpoch, boolean waits) {}
+public record GroupReport(int partition, long changedEpoch, boolean awaitsCommit) {}

@@ -19,7 +19,7 @@ import java.util.TreeSet;
  *
  * @param partitions number of partitions whose replica set changes
  * @param copies number of replicas to create
- * @param bytes estimated bytes to copy; see {@link #bytesOf}
+ * @param bytes estimated bytes to copy; see {@link #estimateReplicaBytes}
  * @param shares the effect on each current and future member, by name
  * @param lowestCopies the lowest replica count of any partition during the rebalance. Moves do not reduce the count
  *     because writes go to both replica sets, but a lost or replaced replica is missing until its move completes.
@@ -34,34 +34,37 @@ public record MovePlan(
     /**
      * The effect on one member.
      *
-     * @param gets partitions received
-     * @param gives partitions released
+     * @param partitionsReceived partitions received
+     * @param partitionsReleased partitions released
      * @param bytes estimated bytes received
      */
-    public record Share(int gets, int gives, long bytes) {
-        private static final Share NOTHING = new Share(0, 0, 0);
+    public record Share(int partitionsReceived, int partitionsReleased, long bytes) {
+        private static final Share ZERO = new Share(0, 0, 0);
 
         private Share plus(Share more) {
-            return new Share(gets + more.gets, gives + more.gives, bytes + more.bytes);
+            return new Share(
+                    partitionsReceived + more.partitionsReceived,
+                    partitionsReleased + more.partitionsReleased,
+                    bytes + more.bytes);
         }
     }
 
     /** Returns the estimated bytes that the member receives. */
-    public long bytesFor(String member) {
-        return shares.getOrDefault(member, Share.NOTHING).bytes();
+    public long bytesReceivedBy(String member) {
+        return shares.getOrDefault(member, Share.ZERO).bytes();
     }
 
     /** The plan, or the reason why no placement exists. */
     public sealed interface Result {
         record Possible(MovePlan plan) implements Result {}
 
-        record Impossible(String why) implements Result {}
+        record Impossible(String reason) implements Result {}
     }
 
-    public static Result of(Ring ring, Wanted wanted, Reports reports) {
+    public static Result of(Ring ring, DesiredRingState wanted, MemberReports reports) {
         List<Candidate> candidates = new ArrayList<>();
         Map<Integer, String> names = new TreeMap<>();
-        for (Candidate candidate : Target.candidates(ring.members())) {
+        for (Candidate candidate : TargetPlacement.candidates(ring.members())) {
             Member member = ring.members().stream()
                     .filter(each -> each.getIndex() == candidate.index())
                     .findFirst()
@@ -77,7 +80,7 @@ public record MovePlan(
         int next = ring.nextMemberIndex();
         for (RingChange.NewMember joining : wanted.join()) {
             if (ring.member(joining.storeId()).isEmpty()) {
-                int index = MemberIndexes.free(next, taken);
+                int index = MemberIndexes.nextFree(next, taken);
                 candidates.add(new Candidate(index, joining.zone(), 1));
                 names.put(index, joining.name());
                 taken.add(index);
@@ -95,10 +98,14 @@ public record MovePlan(
     }
 
     private static MovePlan plan(
-            Ring ring, Wanted wanted, Reports reports, Placement.Placed placed, Map<Integer, String> names) {
+            Ring ring,
+            DesiredRingState wanted,
+            MemberReports reports,
+            Placement.Placed placed,
+            Map<Integer, String> names) {
         Map<String, Share> shares = new TreeMap<>();
-        ring.members().forEach(member -> shares.put(member.getName(), Share.NOTHING));
-        names.values().forEach(name -> shares.put(name, Share.NOTHING));
+        ring.members().forEach(member -> shares.put(member.getName(), Share.ZERO));
+        names.values().forEach(name -> shares.put(name, Share.ZERO));
         int partitions = 0;
         int lowest = Integer.MAX_VALUE;
         for (int p = 0; p < ring.partitions(); p++) {
@@ -107,7 +114,7 @@ public record MovePlan(
             List<Integer> after = placed.target().get(p);
             for (int member : after) {
                 if (!before.contains(member)) {
-                    Share got = new Share(1, 0, bytesOf(ring, reports, p));
+                    Share got = new Share(1, 0, estimateReplicaBytes(ring, reports, p));
                     shares.merge(names.getOrDefault(member, ""), got, Share::plus);
                 }
             }
@@ -115,15 +122,16 @@ public record MovePlan(
                     .filter(member -> !after.contains(member.getIndex()))
                     .forEach(member -> shares.merge(member.getName(), new Share(0, 1, 0), Share::plus));
             partitions += before.size() == after.size() && before.containsAll(after) ? 0 : 1;
-            lowest = Math.min(lowest, Math.min(after.size(), sound(ring, wanted, p)));
+            lowest = Math.min(lowest, Math.min(after.size(), countIntactReplicas(ring, wanted, p)));
         }
-        int copies = shares.values().stream().mapToInt(Share::gets).sum();
+        int copies =
+                shares.values().stream().mapToInt(Share::partitionsReceived).sum();
         long bytes = shares.values().stream().mapToLong(Share::bytes).sum();
         return new MovePlan(partitions, copies, bytes, shares, lowest, placed.distinctReplicaSets());
     }
 
     /** Counts the replicas that still have their disk and are not to be replaced. */
-    private static int sound(Ring ring, Wanted wanted, int partition) {
+    private static int countIntactReplicas(Ring ring, DesiredRingState wanted, int partition) {
         return (int) ring.replicas(partition).stream()
                 .filter(member -> !member.getDiskGone() && !wanted.replace().containsKey(member.getStoreId()))
                 .count();
@@ -133,10 +141,10 @@ public record MovePlan(
      * Estimates the size of one replica: the maximum, over the partition's replicas, of the log size divided by the
      * store's partition count.
      */
-    public static long bytesOf(Ring ring, Reports reports, int partition) {
+    public static long estimateReplicaBytes(Ring ring, MemberReports reports, int partition) {
         long most = 0;
         for (Member member : ring.replicas(partition)) {
-            long log = reports.of(member).map(StoreReport::logBytes).orElse(0L);
+            long log = reports.reportOf(member).map(StoreReport::logBytes).orElse(0L);
             most = Math.max(
                     most,
                     log / Math.max(1, ring.partitionsOf(member.getStoreId()).size()));
@@ -145,18 +153,18 @@ public record MovePlan(
     }
 
     /** Returns the reason why the receiving members cannot hold the data, or empty if they can. */
-    static Optional<String> room(Ring ring, Wanted wanted, Reports reports) {
+    static Optional<String> checkFreeSpace(Ring ring, DesiredRingState wanted, MemberReports reports) {
         return switch (of(ring, wanted, reports)) {
             case Result.Impossible(String why) -> Optional.of(why);
             case Result.Possible(MovePlan plan) ->
                 ring.members().stream()
-                        .filter(member -> reports.of(member)
-                                .filter(report -> plan.bytesFor(member.getName()) > report.diskFreeBytes())
+                        .filter(member -> reports.reportOf(member)
+                                .filter(report -> plan.bytesReceivedBy(member.getName()) > report.diskFreeBytes())
                                 .isPresent())
                         .findFirst()
                         .map(member -> member.getName() + " would receive "
-                                + plan.bytesFor(member.getName()) + " bytes but has only "
-                                + reports.of(member)
+                                + plan.bytesReceivedBy(member.getName()) + " bytes but has only "
+                                + reports.reportOf(member)
                                         .map(StoreReport::diskFreeBytes)
                                         .orElse(0L)
                                 + " free");

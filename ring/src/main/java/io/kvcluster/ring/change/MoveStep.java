@@ -18,15 +18,15 @@ final class MoveStep {
     private MoveStep() {}
 
     /** The next step of a moving partition. */
-    sealed interface Next {
+    sealed interface StepResult {
         /**
          * The partition advances.
          *
          * @param partition the new entry; {@link RingChange#next} sets its changed epoch
          */
-        record Become(Partition partition, String what) implements Next {}
+        record Advance(Partition partition, String description) implements StepResult {}
 
-        record Stay(String why) implements Next {}
+        record Blocked(String reason) implements StepResult {}
     }
 
     /**
@@ -43,39 +43,39 @@ final class MoveStep {
     /**
      * Computes the next step of the partition's move.
      *
-     * @param wanted true to continue towards the target, false to cancel or roll back
+     * @param shouldContinue true to continue towards the target, false to cancel or roll back
      */
-    static Next of(Ring ring, int partition, boolean wanted, Reports reports) {
-        Partition now = ring.table().getPartitions(partition);
-        return switch (now.getMove().getPhase()) {
-            case COPY -> wanted ? afterCopy(ring, partition, now, reports) : cancelled(now);
+    static StepResult nextStep(Ring ring, int partition, boolean shouldContinue, MemberReports reports) {
+        Partition current = ring.table().getPartitions(partition);
+        return switch (current.getMove().getPhase()) {
+            case COPY -> shouldContinue ? afterCopy(ring, partition, current, reports) : cancelled(current);
             case READ_NEW ->
-                wanted
-                        ? unservable(ring, partition, reports)
-                                .or(() -> GroupRule.missing(ring, partition, reports))
-                                .<Next>map(Next.Stay::new)
-                                .orElseGet(() ->
-                                        afterBarrier(ring, partition, arrived(now), "has completed its move", reports))
-                        : new Next.Become(in(now, MovePhase.BACK), "starts rolling back its move");
+                shouldContinue
+                        ? checkQuorumChange(ring, partition, reports)
+                                .or(() -> RaftMoveRule.unmetCondition(ring, partition, reports))
+                                .<StepResult>map(StepResult.Blocked::new)
+                                .orElseGet(() -> afterBarrier(
+                                        ring, partition, settledOnTarget(current), "has completed its move", reports))
+                        : new StepResult.Advance(withPhase(current, MovePhase.BACK), "starts rolling back its move");
             case BACK ->
-                GroupRule.missingAfterRecovery(ring, partition, reports)
-                        .<Next>map(Next.Stay::new)
-                        .orElseGet(
-                                () -> afterBarrier(ring, partition, stayed(now), "has rolled back its move", reports));
+                RaftMoveRule.unmetRollbackCondition(ring, partition, reports)
+                        .<StepResult>map(StepResult.Blocked::new)
+                        .orElseGet(() -> afterBarrier(
+                                ring, partition, settledOnSource(current), "has rolled back its move", reports));
             case MOVE_PHASE_UNSPECIFIED, UNRECOGNIZED ->
-                throw new IllegalStateException("partition move has an invalid phase: " + now);
+                throw new IllegalStateException("partition move has an invalid phase: " + current);
         };
     }
 
-    private static Next afterCopy(Ring ring, int partition, Partition now, Reports reports) {
+    private static StepResult afterCopy(Ring ring, int partition, Partition current, MemberReports reports) {
         Optional<String> missing =
-                unservable(ring, partition, reports).or(() -> CopyRule.missing(ring, partition, reports));
-        return missing.<Next>map(Next.Stay::new)
-                .orElseGet(() -> new Next.Become(in(now, MovePhase.READ_NEW), "is copied"));
+                checkQuorumChange(ring, partition, reports).or(() -> CopyRule.missingProof(ring, partition, reports));
+        return missing.<StepResult>map(StepResult.Blocked::new)
+                .orElseGet(() -> new StepResult.Advance(withPhase(current, MovePhase.READ_NEW), "is copied"));
     }
 
-    private static Optional<String> unservable(Ring ring, int partition, Reports reports) {
-        return QuorumChange.obstacle(
+    private static Optional<String> checkQuorumChange(Ring ring, int partition, MemberReports reports) {
+        return QuorumChange.blockingReason(
                 ring.table().getPartitions(partition),
                 ring.replicas(partition),
                 ring.move(partition),
@@ -83,28 +83,30 @@ final class MoveStep {
                 reports);
     }
 
-    private static Next cancelled(Partition now) {
-        return new Next.Become(stayed(now), "cancels its move");
+    private static StepResult cancelled(Partition current) {
+        return new StepResult.Advance(settledOnSource(current), "cancels its move");
     }
 
-    private static Next afterBarrier(Ring ring, int partition, Partition then, String what, Reports reports) {
-        Optional<String> missing = Barrier.missing(ring, partition, ring.changedEpoch(partition), reports);
-        return missing.<Next>map(Next.Stay::new).orElseGet(() -> new Next.Become(then, what));
+    private static StepResult afterBarrier(
+            Ring ring, int partition, Partition next, String description, MemberReports reports) {
+        Optional<String> missing = EpochBarrier.unmetCondition(ring, partition, ring.changedEpoch(partition), reports);
+        return missing.<StepResult>map(StepResult.Blocked::new)
+                .orElseGet(() -> new StepResult.Advance(next, description));
     }
 
-    private static Partition in(Partition now, MovePhase phase) {
-        Partition.Builder next = now.toBuilder();
+    private static Partition withPhase(Partition current, MovePhase phase) {
+        Partition.Builder next = current.toBuilder();
         next.getMoveBuilder().setPhase(phase);
         return next.build();
     }
 
-    static Partition stayed(Partition now) {
-        return now.toBuilder().clearMove().build();
+    static Partition settledOnSource(Partition current) {
+        return current.toBuilder().clearMove().build();
     }
 
-    static Partition arrived(Partition now) {
-        Move move = now.getMove();
-        return now.toBuilder()
+    static Partition settledOnTarget(Partition current) {
+        Move move = current.getMove();
+        return current.toBuilder()
                 .clearMove()
                 .clearReplicas()
                 .addAllReplicas(move.getReplicasList())

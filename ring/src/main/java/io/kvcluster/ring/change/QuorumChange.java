@@ -21,39 +21,42 @@ final class QuorumChange {
      * @param replicas the members of {@code now}
      * @param target the members of {@code move}
      */
-    static Optional<String> obstacle(
-            Partition now, List<Member> replicas, Move move, List<Member> target, Reports reports) {
-        if (now.getRead() == move.getRead()
-                && now.getWrite() == move.getWrite()
-                && now.getSingleLeader() == move.getSingleLeader()) {
+    static Optional<String> blockingReason(
+            Partition current, List<Member> replicas, Move move, List<Member> target, MemberReports reports) {
+        if (current.getRead() == move.getRead()
+                && current.getWrite() == move.getWrite()
+                && current.getSingleLeader() == move.getSingleLeader()) {
             return Optional.empty();
         }
         if (!move.getSingleLeader()) {
             int needed = QuorumNeeds.largest(target.size(), move.getRead(), move.getWrite());
             String quorums = "read " + move.getRead() + " and write " + move.getWrite() + " need";
-            return shortage(target, needed, quorums, reports).or(() -> election(now, replicas, reports));
+            return checkLiveReplicas(target, needed, quorums, reports)
+                    .or(() -> checkElectionQuorum(current, replicas, reports));
         }
         int needed = Math.max(move.getWrite(), QuorumNeeds.votes(target.size(), move.getWrite()));
-        return shortage(target, needed, "a leader with write " + move.getWrite() + " needs", reports)
-                .or(() -> election(now, replicas, reports));
+        return checkLiveReplicas(target, needed, "a leader with write " + move.getWrite() + " needs", reports)
+                .or(() -> checkElectionQuorum(current, replicas, reports));
     }
 
     /** Each step of a move starts a new Raft term, in which the current replicas must elect a leader. */
-    private static Optional<String> election(Partition now, List<Member> replicas, Reports reports) {
-        return now.getSingleLeader()
-                ? shortage(
+    private static Optional<String> checkElectionQuorum(
+            Partition current, List<Member> replicas, MemberReports reports) {
+        return current.getSingleLeader()
+                ? checkLiveReplicas(
                         replicas,
-                        QuorumNeeds.votes(replicas.size(), now.getWrite()),
-                        "an election with the current write " + now.getWrite() + " needs",
+                        QuorumNeeds.votes(replicas.size(), current.getWrite()),
+                        "an election with the current write " + current.getWrite() + " needs",
                         reports)
                 : Optional.empty();
     }
 
-    private static Optional<String> shortage(List<Member> members, int quorum, String subject, Reports reports) {
+    private static Optional<String> checkLiveReplicas(
+            List<Member> members, int quorum, String subject, MemberReports reports) {
         List<Member> remaining =
                 members.stream().filter(member -> !member.getDiskGone()).toList();
         List<Member> down =
-                remaining.stream().filter(member -> !reports.live(member)).toList();
+                remaining.stream().filter(member -> !reports.isLive(member)).toList();
         int needed = Math.min(quorum, remaining.size());
         int live = remaining.size() - down.size();
         return live >= needed

@@ -40,7 +40,7 @@ public final class RingChange {
      * @param partitions a power of two, 8..1024
      * @param singleLeader one member accepts all writes, with {@code write} as the write quorum
      */
-    public record First(
+    public record InitialRing(
             String cluster,
             String clusterId,
             List<NewMember> members,
@@ -50,12 +50,12 @@ public final class RingChange {
             int partitions,
             Defaults defaults,
             boolean singleLeader) {
-        public First {
+        public InitialRing {
             members = List.copyOf(members);
         }
 
         /** Creates the parameters of a leaderless cluster. */
-        public First(
+        public InitialRing(
                 String cluster,
                 String clusterId,
                 List<NewMember> members,
@@ -77,7 +77,7 @@ public final class RingChange {
      * @param distinctReplicaSets number of distinct replica sets; with fewer sets, fewer combinations of failures lose
      *     data
      */
-    public record Made(Ring ring, int distinctReplicaSets) implements Result {}
+    public record Created(Ring ring, int distinctReplicaSets) implements Result {}
 
     public record Refused(List<String> problems) implements Result {
         public Refused {
@@ -86,7 +86,7 @@ public final class RingChange {
     }
 
     /** Creates the ring of epoch 1. The result is deterministic and independent of the order of the members. */
-    public static Result first(First first) {
+    public static Result first(InitialRing first) {
         List<NewMember> members = first.members().stream()
                 .sorted(Comparator.comparing(NewMember::name).thenComparing(NewMember::storeId))
                 .toList();
@@ -97,11 +97,11 @@ public final class RingChange {
         }
         return switch (Placement.place(candidates, List.of(), first.replicationFactor(), first.partitions())) {
             case Placement.Unplaceable(String why) -> new Refused(List.of(why));
-            case Placement.Placed placed -> sealed(first, members, placed);
+            case Placement.Placed placed -> buildFirstRing(first, members, placed);
         };
     }
 
-    private static Result sealed(First first, List<NewMember> members, Placement.Placed placed) {
+    private static Result buildFirstRing(InitialRing first, List<NewMember> members, Placement.Placed placed) {
         RingTable.Builder table = RingTable.newBuilder()
                 .setCluster(first.cluster())
                 .setClusterId(first.clusterId())
@@ -131,7 +131,7 @@ public final class RingChange {
         }
         table.setMode(SingleLeader.mode(table));
         return switch (Ring.of(withHash(table))) {
-            case RingCheck.Valid(Ring ring) -> new Made(ring, placed.distinctReplicaSets());
+            case RingCheck.Valid(Ring ring) -> new Created(ring, placed.distinctReplicaSets());
             case RingCheck.Invalid(List<String> problems) -> new Refused(problems);
         };
     }

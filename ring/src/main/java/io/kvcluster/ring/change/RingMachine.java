@@ -11,17 +11,17 @@ import java.util.List;
  * One call produces at most one epoch, in which many partitions may advance. The caller must publish the result with a
  * compare-and-swap against the ring that it passed in.
  * <ol>
- * <li>{@link MemberEdits} adds, drains, replaces, reinstates and removes members.
+ * <li>{@link MembershipEditor} adds, drains, replaces, reinstates and removes members.
  * <li>{@link MoveStep} advances each move as far as proofs and barriers allow, or rolls it back if it is no longer
  * needed.
- * <li>{@link MoveStarts} starts new moves towards the target placement, up to the concurrency limits.
+ * <li>{@link MoveScheduler} starts new moves towards the target placement, up to the concurrency limits.
  * </ol>
  */
 public final class RingMachine {
     private RingMachine() {}
 
     /** The result of one call. */
-    public sealed interface Next {}
+    public sealed interface MachineResult {}
 
     /**
      * There is a new ring to publish.
@@ -31,7 +31,8 @@ public final class RingMachine {
      * @param sameMembers true if only partitions changed, and no member was added, removed or modified
      * @param waits other desired changes that are still blocked
      */
-    public record Changed(Ring ring, List<String> steps, boolean sameMembers, List<Wait> waits) implements Next {
+    public record Changed(Ring ring, List<String> steps, boolean sameMembers, List<Wait> waits)
+            implements MachineResult {
         public Changed {
             steps = List.copyOf(steps);
             waits = List.copyOf(waits);
@@ -39,17 +40,17 @@ public final class RingMachine {
     }
 
     /** Changes remain, but all of them are blocked. */
-    public record Waiting(List<Wait> waits) implements Next {
+    public record Waiting(List<Wait> waits) implements MachineResult {
         public Waiting {
             waits = List.copyOf(waits);
         }
     }
 
     /** The ring matches the desired state. */
-    public record Settled() implements Next {}
+    public record Settled() implements MachineResult {}
 
     /** The desired state would produce an invalid ring. */
-    public record Refused(List<String> problems) implements Next {
+    public record Refused(List<String> problems) implements MachineResult {
         public Refused {
             problems = List.copyOf(problems);
         }
@@ -57,15 +58,15 @@ public final class RingMachine {
 
     /** A blocked change. */
     public sealed interface Wait {
-        /** Returns the blocked object, which is the subject of {@link #why}. */
-        String about();
+        /** Returns the blocked object, which is the subject of {@link #reason}. */
+        String subject();
 
-        String why();
+        String reason();
     }
 
-    public record PartitionWait(int partition, String why) implements Wait {
+    public record PartitionWait(int partition, String reason) implements Wait {
         @Override
-        public String about() {
+        public String subject() {
             return "partition " + partition;
         }
     }
@@ -73,38 +74,38 @@ public final class RingMachine {
     /**
      * A blocked membership change.
      *
-     * @param about the name of a member or of a joining pod
+     * @param subject the name of a member or of a joining pod
      */
-    public record MemberWait(String about, String why) implements Wait {}
+    public record MemberWait(String subject, String reason) implements Wait {}
 
     /** The members and zones allow no valid placement. */
-    public record PlacementWait(String why) implements Wait {
+    public record PlacementWait(String reason) implements Wait {
         @Override
-        public String about() {
+        public String subject() {
             return "placement";
         }
     }
 
-    public static Next next(Ring ring, Wanted wanted, Reports reports, Pace pace) {
-        Draft draft = new Draft(ring);
-        new MemberEdits(draft, wanted, reports).make();
-        Target target = Target.of(draft, wanted);
-        advance(draft, target, reports);
-        new MoveStarts(draft, target, reports, pace).make();
-        return draft.next();
+    public static MachineResult next(Ring ring, DesiredRingState wanted, MemberReports reports, MoveLimits limits) {
+        RingDraft draft = new RingDraft(ring);
+        new MembershipEditor(draft, wanted, reports).apply();
+        TargetPlacement target = TargetPlacement.of(draft, wanted);
+        advanceMoves(draft, target, reports);
+        new MoveScheduler(draft, target, reports, limits).schedule();
+        return draft.build();
     }
 
-    private static void advance(Draft draft, Target target, Reports reports) {
+    private static void advanceMoves(RingDraft draft, TargetPlacement target, MemberReports reports) {
         Ring ring = draft.ring();
         for (int p = 0; p < ring.partitions(); p++) {
-            Partition now = draft.partition(p);
-            if (!now.hasMove()) {
+            Partition current = draft.partition(p);
+            if (!current.hasMove()) {
                 continue;
             }
-            switch (MoveStep.of(ring, p, target.wants(p, now), reports)) {
-                case MoveStep.Next.Become(Partition then, String what) ->
-                    draft.become(p, then, "partition " + p + " " + what);
-                case MoveStep.Next.Stay(String why) -> draft.wait(new PartitionWait(p, why));
+            switch (MoveStep.nextStep(ring, p, target.shouldContinueMove(p, current), reports)) {
+                case MoveStep.StepResult.Advance(Partition then, String what) ->
+                    draft.setPartition(p, then, "partition " + p + " " + what);
+                case MoveStep.StepResult.Blocked(String why) -> draft.addWait(new PartitionWait(p, why));
             }
         }
     }

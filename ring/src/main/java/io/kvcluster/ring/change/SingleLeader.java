@@ -32,19 +32,20 @@ final class SingleLeader {
      * @param current the current placement, primary first
      */
     static List<List<Integer>> order(List<List<Integer>> placed, List<List<Integer>> current) {
-        Map<Integer, Integer> leads = new HashMap<>();
-        current.forEach(replicas -> leads.merge(replicas.getFirst(), 1, Integer::sum));
-        int most = placed.stream()
+        Map<Integer, Integer> primaryCounts = new HashMap<>();
+        current.forEach(replicas -> primaryCounts.merge(replicas.getFirst(), 1, Integer::sum));
+        int leader = placed.stream()
                 .flatMap(List::stream)
                 .distinct()
                 .sorted()
-                .reduce((one, other) -> leads.getOrDefault(other, 0) > leads.getOrDefault(one, 0) ? other : one)
+                .reduce((one, other) ->
+                        primaryCounts.getOrDefault(other, 0) > primaryCounts.getOrDefault(one, 0) ? other : one)
                 .orElseThrow();
         List<List<Integer>> ordered = new ArrayList<>();
         for (List<Integer> replicas : placed) {
             List<Integer> order = new ArrayList<>(new TreeSet<>(replicas));
-            if (order.remove((Integer) most)) {
-                order.addFirst(most);
+            if (order.remove((Integer) leader)) {
+                order.addFirst(leader);
             }
             ordered.add(List.copyOf(order));
         }

@@ -17,82 +17,84 @@ final class Transitions {
     private Transitions() {}
 
     /** @throws IllegalStateException if a transition is illegal; the message lists the partitions */
-    static void require(Ring before, Ring after) {
-        List<String> illegal = illegal(before, after);
+    static void requireLegal(Ring before, Ring after) {
+        List<String> illegal = findIllegal(before, after);
         if (!illegal.isEmpty()) {
             throw new IllegalStateException("illegal partition transition: " + String.join("; ", illegal));
         }
     }
 
-    static List<String> illegal(Ring before, Ring after) {
+    static List<String> findIllegal(Ring before, Ring after) {
         List<String> illegal = new ArrayList<>();
         for (int p = 0; p < before.partitions(); p++) {
-            Partition then = before.table().getPartitions(p);
-            Partition now = after.table().getPartitions(p);
-            boolean restartsEmpty = !then.hasMove()
-                    && !now.hasMove()
+            Partition previous = before.table().getPartitions(p);
+            Partition next = after.table().getPartitions(p);
+            boolean restartsEmpty = !previous.hasMove()
+                    && !next.hasMove()
                     && before.replicas(p).stream().allMatch(Member::getDiskGone);
-            if (!then.equals(now) && !restartsEmpty && !legal(then, now, after.epoch())) {
-                illegal.add("partition " + p + " from " + shown(then) + " to " + shown(now));
+            if (!previous.equals(next) && !restartsEmpty && !isLegal(previous, next, after.epoch())) {
+                illegal.add("partition " + p + " from " + describe(previous) + " to " + describe(next));
             }
         }
         return illegal;
     }
 
-    private static boolean legal(Partition then, Partition now, long epoch) {
-        if (now.getChangedEpoch() != epoch) {
+    private static boolean isLegal(Partition previous, Partition next, long epoch) {
+        if (next.getChangedEpoch() != epoch) {
             return false;
         }
-        if (!then.hasMove()) {
-            boolean begins = now.hasMove()
-                    && now.getMove().getPhase() == MovePhase.COPY
-                    && now.getMove().getCopyEpoch() == epoch;
-            return begins ? sameSettled(then, now) : !now.hasMove() && sameMembersAndQuorums(then, now);
+        if (!previous.hasMove()) {
+            boolean begins = next.hasMove()
+                    && next.getMove().getPhase() == MovePhase.COPY
+                    && next.getMove().getCopyEpoch() == epoch;
+            return begins
+                    ? sameReplicaListAndQuorums(previous, next)
+                    : !next.hasMove() && sameMembersAndQuorums(previous, next);
         }
-        Move move = then.getMove();
+        Move move = previous.getMove();
         return switch (move.getPhase()) {
-            case COPY -> staysOnOld(then, now) || goesOn(then, now, MovePhase.READ_NEW);
-            case READ_NEW -> arrives(move, now) || goesOn(then, now, MovePhase.BACK);
-            case BACK -> staysOnOld(then, now);
+            case COPY -> settlesOnSource(previous, next) || entersPhase(previous, next, MovePhase.READ_NEW);
+            case READ_NEW -> settlesOnTarget(move, next) || entersPhase(previous, next, MovePhase.BACK);
+            case BACK -> settlesOnSource(previous, next);
             case MOVE_PHASE_UNSPECIFIED, UNRECOGNIZED -> false;
         };
     }
 
-    private static boolean sameSettled(Partition then, Partition now) {
-        return then.getReplicasList().equals(now.getReplicasList()) && sameQuorums(then, now);
+    private static boolean sameReplicaListAndQuorums(Partition previous, Partition next) {
+        return previous.getReplicasList().equals(next.getReplicasList()) && sameQuorums(previous, next);
     }
 
-    private static boolean sameMembersAndQuorums(Partition then, Partition now) {
-        return new TreeSet<>(then.getReplicasList()).equals(new TreeSet<>(now.getReplicasList()))
-                && sameQuorums(then, now);
+    private static boolean sameMembersAndQuorums(Partition previous, Partition next) {
+        return new TreeSet<>(previous.getReplicasList()).equals(new TreeSet<>(next.getReplicasList()))
+                && sameQuorums(previous, next);
     }
 
-    private static boolean sameQuorums(Partition then, Partition now) {
-        return then.getRead() == now.getRead()
-                && then.getWrite() == now.getWrite()
-                && then.getSingleLeader() == now.getSingleLeader();
+    private static boolean sameQuorums(Partition previous, Partition next) {
+        return previous.getRead() == next.getRead()
+                && previous.getWrite() == next.getWrite()
+                && previous.getSingleLeader() == next.getSingleLeader();
     }
 
-    private static boolean staysOnOld(Partition then, Partition now) {
-        return !now.hasMove() && sameSettled(then, now);
+    private static boolean settlesOnSource(Partition previous, Partition next) {
+        return !next.hasMove() && sameReplicaListAndQuorums(previous, next);
     }
 
-    private static boolean goesOn(Partition then, Partition now, MovePhase phase) {
-        return now.hasMove()
-                && sameSettled(then, now)
-                && now.getMove()
-                        .equals(then.getMove().toBuilder().setPhase(phase).build());
+    private static boolean entersPhase(Partition previous, Partition next, MovePhase phase) {
+        return next.hasMove()
+                && sameReplicaListAndQuorums(previous, next)
+                && next.getMove()
+                        .equals(previous.getMove().toBuilder().setPhase(phase).build());
     }
 
-    private static boolean arrives(Move move, Partition now) {
-        return !now.hasMove()
-                && now.getReplicasList().equals(move.getReplicasList())
-                && now.getRead() == move.getRead()
-                && now.getWrite() == move.getWrite()
-                && now.getSingleLeader() == move.getSingleLeader();
+    private static boolean settlesOnTarget(Move move, Partition next) {
+        return !next.hasMove()
+                && next.getReplicasList().equals(move.getReplicasList())
+                && next.getRead() == move.getRead()
+                && next.getWrite() == move.getWrite()
+                && next.getSingleLeader() == move.getSingleLeader();
     }
 
-    private static String shown(Partition partition) {
+    private static String describe(Partition partition) {
         return partition.toString().replace('\n', ' ').trim();
     }
 }

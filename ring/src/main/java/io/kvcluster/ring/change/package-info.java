@@ -3,7 +3,7 @@
  *
  * <p>{@link io.kvcluster.ring.change.RingChange} creates the first ring and chains each later ring to its predecessor.
  * {@link io.kvcluster.ring.change.RingMachine} decides the contents of the next ring from the desired state ({@link
- * io.kvcluster.ring.change.Wanted}) and the stores' reports ({@link io.kvcluster.ring.change.Reports}).
+ * io.kvcluster.ring.change.DesiredRingState}) and the stores' reports ({@link io.kvcluster.ring.change.MemberReports}).
  *
  * <p>All progress is recorded in the ring, and a missing report never permits a step. The code is deterministic, keeps
  * no state between calls and uses no clock, randomness or I/O.

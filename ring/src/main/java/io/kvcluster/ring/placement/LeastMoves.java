@@ -50,7 +50,7 @@ final class LeastMoves {
         int source = 0;
         int sink = 1;
         for (int p = 0; p < partitions; p++) {
-            flow.arc(source, partition(p), replicationFactor, 0);
+            flow.addArc(source, partitionNode(p), replicationFactor, 0);
         }
         int member = 2 + partitions + zones.size() * partitions;
         int zoneNode =
@@ -58,15 +58,19 @@ final class LeastMoves {
         for (int z = 0; z < zones.size(); z++) {
             ZoneShares zone = zones.get(z);
             for (int p = 0; p < partitions; p++) {
-                atLeast(partition(p), partitionInZone(p, z), zone.floor(), zone.cap());
+                addBoundedArc(partitionNode(p), partitionZoneNode(p, z), zone.floor(), zone.cap());
             }
             for (int m = 0; m < zone.members().size(); m++) {
-                connect(z, zone.members().get(m).index(), member);
-                atLeast(member++, zoneNode, zone.loads().down(m), zone.loads().up(m));
+                connectMember(z, zone.members().get(m).index(), member);
+                addBoundedArc(
+                        member++,
+                        zoneNode,
+                        zone.loads().roundedDown(m),
+                        zone.loads().roundedUp(m));
             }
-            flow.arc(zoneNode++, sink, zone.total(), 0);
+            flow.addArc(zoneNode++, sink, zone.total(), 0);
         }
-        int sent = flow.send(source, sink);
+        int sent = flow.solve(source, sink);
         if (sent != replicationFactor * partitions) {
             throw new IllegalStateException(
                     "only " + sent + " of " + replicationFactor * partitions + " replicas could be placed in " + zones);
@@ -83,33 +87,33 @@ final class LeastMoves {
         return sets;
     }
 
-    private void connect(int zone, int index, int member) {
+    private void connectMember(int zone, int index, int member) {
         for (int p = 0; p < partitions; p++) {
             boolean held = p < current.size() && current.get(p).contains(index);
-            int arc = flow.arc(partitionInZone(p, zone), member, 1, held ? 0 : 1);
+            int arc = flow.addArc(partitionZoneNode(p, zone), member, 1, held ? 0 : 1);
             choices.add(new Choice(p, index, arc));
         }
     }
 
-    private void atLeast(int from, int to, int least, int most) {
+    private void addBoundedArc(int from, int to, int least, int most) {
         if (least > 0) {
-            flow.arc(from, to, least, -reward);
+            flow.addArc(from, to, least, -reward);
         }
         if (most > least) {
-            flow.arc(from, to, most - least, 0);
+            flow.addArc(from, to, most - least, 0);
         }
     }
 
-    private int partition(int p) {
+    private int partitionNode(int p) {
         return 2 + p;
     }
 
-    private int partitionInZone(int p, int zone) {
+    private int partitionZoneNode(int p, int zone) {
         return 2 + partitions + zone * partitions + p;
     }
 
     /** Counts the replicas that must be copied to get from the current placement to the target. */
-    static int moved(List<List<Integer>> current, List<List<Integer>> target) {
+    static int countCopies(List<List<Integer>> current, List<List<Integer>> target) {
         int moved = 0;
         for (int p = 0; p < target.size(); p++) {
             Set<Integer> held = new HashSet<>(current.get(p));

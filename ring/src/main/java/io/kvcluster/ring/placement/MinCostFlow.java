@@ -9,12 +9,12 @@ import java.util.Arrays;
  * cycle. The result is deterministic because the order of insertion fixes the order in which arcs are tried.
  */
 final class MinCostFlow {
-    private static final long FAR = Long.MAX_VALUE / 4;
+    private static final long UNREACHABLE = Long.MAX_VALUE / 4;
 
     private final int[] firstArc;
     private int[] nextArc = new int[64];
     private int[] to = new int[64];
-    private int[] room = new int[64];
+    private int[] residualCapacity = new int[64];
     private long[] cost = new long[64];
     private int arcs;
 
@@ -35,21 +35,21 @@ final class MinCostFlow {
      *
      * @return the arc's ID, for {@link #flow}
      */
-    int arc(int from, int target, int capacity, long unitCost) {
-        half(from, target, capacity, unitCost);
-        half(target, from, 0, -unitCost);
+    int addArc(int from, int target, int capacity, long unitCost) {
+        addResidualArc(from, target, capacity, unitCost);
+        addResidualArc(target, from, 0, -unitCost);
         return arcs - 2;
     }
 
-    private void half(int from, int target, int capacity, long unitCost) {
+    private void addResidualArc(int from, int target, int capacity, long unitCost) {
         if (arcs == to.length) {
             nextArc = Arrays.copyOf(nextArc, 2 * arcs);
             to = Arrays.copyOf(to, 2 * arcs);
-            room = Arrays.copyOf(room, 2 * arcs);
+            residualCapacity = Arrays.copyOf(residualCapacity, 2 * arcs);
             cost = Arrays.copyOf(cost, 2 * arcs);
         }
         to[arcs] = target;
-        room[arcs] = capacity;
+        residualCapacity[arcs] = capacity;
         cost[arcs] = unitCost;
         nextArc[arcs] = firstArc[from];
         firstArc[from] = arcs++;
@@ -57,13 +57,13 @@ final class MinCostFlow {
 
     /** Returns the flow through an arc. */
     int flow(int arc) {
-        return room[arc ^ 1];
+        return residualCapacity[arc ^ 1];
     }
 
     /** Computes the flow and returns its total amount. */
-    int send(int source, int sink) {
+    int solve(int source, int sink) {
         int sent = 0;
-        while (label(source, sink)) {
+        while (computeDistances(source, sink)) {
             System.arraycopy(firstArc, 0, cursor, 0, cursor.length);
             Arrays.fill(marked, false);
             int more = push(source, sink, Integer.MAX_VALUE);
@@ -77,8 +77,8 @@ final class MinCostFlow {
     }
 
     /** Computes distances from the source in the residual graph, and returns whether the sink is reachable. */
-    private boolean label(int source, int sink) {
-        Arrays.fill(distance, FAR);
+    private boolean computeDistances(int source, int sink) {
+        Arrays.fill(distance, UNREACHABLE);
         Arrays.fill(marked, false);
         distance[source] = 0;
         ArrayDeque<Integer> open = new ArrayDeque<>();
@@ -88,7 +88,7 @@ final class MinCostFlow {
             marked[node] = false;
             for (int arc = firstArc[node]; arc >= 0; arc = nextArc[arc]) {
                 long through = distance[node] + cost[arc];
-                if (room[arc] > 0 && through < distance[to[arc]]) {
+                if (residualCapacity[arc] > 0 && through < distance[to[arc]]) {
                     distance[to[arc]] = through;
                     if (!marked[to[arc]]) {
                         marked[to[arc]] = true;
@@ -97,7 +97,7 @@ final class MinCostFlow {
                 }
             }
         }
-        return distance[sink] < FAR;
+        return distance[sink] < UNREACHABLE;
     }
 
     /**
@@ -112,10 +112,10 @@ final class MinCostFlow {
         for (; cursor[node] >= 0 && sent < limit; cursor[node] = nextArc[cursor[node]]) {
             int arc = cursor[node];
             int target = to[arc];
-            if (room[arc] > 0 && !marked[target] && distance[target] == distance[node] + cost[arc]) {
-                int more = push(target, sink, Math.min(limit - sent, room[arc]));
-                room[arc] -= more;
-                room[arc ^ 1] += more;
+            if (residualCapacity[arc] > 0 && !marked[target] && distance[target] == distance[node] + cost[arc]) {
+                int more = push(target, sink, Math.min(limit - sent, residualCapacity[arc]));
+                residualCapacity[arc] -= more;
+                residualCapacity[arc ^ 1] += more;
                 sent += more;
                 if (sent == limit) {
                     break;

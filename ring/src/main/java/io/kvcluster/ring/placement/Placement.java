@@ -33,7 +33,7 @@ public final class Placement {
     }
 
     /** No valid placement exists, so the current one stays in use. */
-    public record Unplaceable(String why) implements Result {}
+    public record Unplaceable(String reason) implements Result {}
 
     /**
      * Places every partition on {@code replicationFactor} distinct candidates.
@@ -51,7 +51,7 @@ public final class Placement {
      */
     public static Result place(
             List<Candidate> candidates, List<List<Integer>> current, int replicationFactor, int partitions) {
-        Optional<String> obstacle = obstacle(candidates, current, replicationFactor, partitions);
+        Optional<String> obstacle = validate(candidates, current, replicationFactor, partitions);
         if (obstacle.isPresent()) {
             return new Unplaceable(obstacle.get());
         }
@@ -63,7 +63,8 @@ public final class Placement {
                 .map(replicas -> replicas.isEmpty() ? -1 : replicas.getFirst())
                 .toList();
         List<List<Integer>> target = Primaries.choose(sets, replicationFactor, primaries);
-        return new Placed(target, current.isEmpty() ? 0 : LeastMoves.moved(current, target), distinct(target));
+        return new Placed(
+                target, current.isEmpty() ? 0 : LeastMoves.countCopies(current, target), countDistinctSets(target));
     }
 
     private static Map<Integer, Integer> loads(List<List<Integer>> placement) {
@@ -72,7 +73,7 @@ public final class Placement {
         return loads;
     }
 
-    private static Optional<String> obstacle(
+    private static Optional<String> validate(
             List<Candidate> candidates, List<List<Integer>> current, int replicationFactor, int partitions) {
         if (replicationFactor < 1 || replicationFactor > MAX_REPLICATION_FACTOR) {
             return Optional.of(
@@ -103,7 +104,7 @@ public final class Placement {
         return Optional.empty();
     }
 
-    private static int distinct(List<List<Integer>> target) {
+    private static int countDistinctSets(List<List<Integer>> target) {
         Set<Set<Integer>> sets = new HashSet<>();
         target.forEach(replicas -> sets.add(new TreeSet<>(replicas)));
         return sets.size();

@@ -39,7 +39,7 @@ final class Primaries {
     static List<List<Integer>> choose(List<List<Integer>> sets, int replicationFactor, List<Integer> preferred) {
         Primaries primaries = new Primaries(sets, replicationFactor);
         primaries.startGreedily(preferred);
-        primaries.level();
+        primaries.balance();
         List<List<Integer>> ordered = new ArrayList<>();
         for (int p = 0; p < sets.size(); p++) {
             List<Integer> set = new ArrayList<>(sets.get(p));
@@ -54,10 +54,10 @@ final class Primaries {
 
     private void startGreedily(List<Integer> preferred) {
         for (int p = 0; p < sets.size(); p++) {
-            int wish = p < preferred.size() ? preferred.get(p) : -1;
+            int preferredPrimary = p < preferred.size() ? preferred.get(p) : -1;
             int best = -1;
             for (int member : sets.get(p)) {
-                if (member == wish) {
+                if (member == preferredPrimary) {
                     best = member;
                     break;
                 }
@@ -70,7 +70,7 @@ final class Primaries {
         }
     }
 
-    private void level() {
+    private void balance() {
         for (int member = 0; member < count.length; member++) {
             while (count[member] > high[member]) {
                 shift(member, true);
@@ -110,7 +110,7 @@ final class Primaries {
                 if (!sets.get(p).contains(member)) {
                     continue;
                 }
-                for (int next : away ? others(p, member) : List.of(primaryOf[p])) {
+                for (int next : away ? handoffCandidates(p, member) : List.of(primaryOf[p])) {
                     if (!seen[next]) {
                         seen[next] = true;
                         via[next] = p;
@@ -128,7 +128,7 @@ final class Primaries {
      * Returns the members to which {@code member} can pass the partition's primary role; empty if it is not the
      * primary.
      */
-    private List<Integer> others(int partition, int member) {
+    private List<Integer> handoffCandidates(int partition, int member) {
         return primaryOf[partition] == member ? sets.get(partition) : List.of();
     }
 }

@@ -3,21 +3,21 @@ package io.kvcluster.ring.placement;
 /**
  * Divides a number of replicas among recipients in proportion to their weights, with a floor and a cap for each (water
  * filling). A recipient whose proportional share is out of bounds is fixed at the bound, and the others divide the
- * remainder by weight. Shares are fractional; {@link #down} and {@link #up} round them.
+ * remainder by weight. Shares are fractional; {@link #roundedDown} and {@link #roundedUp} round them.
  */
 final class Shares {
-    private final int[] down;
-    private final int[] up;
+    private final int[] roundedDown;
+    private final int[] roundedUp;
     /** Numerators of the shares' fractional parts, over a common denominator. */
     private final long[] remainders;
     /** Number of shares that must be rounded up to reach the total. */
-    private final int ups;
+    private final int roundUpCount;
 
-    private Shares(int[] down, int[] up, long[] remainders, int ups) {
-        this.down = down;
-        this.up = up;
+    private Shares(int[] roundedDown, int[] roundedUp, long[] remainders, int roundUpCount) {
+        this.roundedDown = roundedDown;
+        this.roundedUp = roundedUp;
         this.remainders = remainders;
-        this.ups = ups;
+        this.roundUpCount = roundUpCount;
     }
 
     /** @throws IllegalArgumentException unless sum of floors <= total <= sum of caps */
@@ -26,19 +26,19 @@ final class Shares {
             throw new IllegalArgumentException(
                     "floors " + sum(floors) + " and caps " + sum(caps) + " make it impossible to divide " + total);
         }
-        int takers = weights.length;
-        int[] settledAt = new int[takers];
-        boolean[] settled = new boolean[takers];
-        long rest = total;
+        int recipients = weights.length;
+        int[] settledAt = new int[recipients];
+        boolean[] settled = new boolean[recipients];
+        long remaining = total;
         boolean again = true;
         while (again) {
             again = false;
             long weight = weightOfUnsettled(weights, settled);
-            long excess = excess(rest, weight, weights, floors, caps, settled);
-            long restAfter = rest;
-            for (int i = 0; i < takers; i++) {
-                boolean low = !settled[i] && rest * weights[i] < floors[i] * weight;
-                boolean high = !settled[i] && rest * weights[i] > caps[i] * weight;
+            long excess = excess(remaining, weight, weights, floors, caps, settled);
+            long restAfter = remaining;
+            for (int i = 0; i < recipients; i++) {
+                boolean low = !settled[i] && remaining * weights[i] < floors[i] * weight;
+                boolean high = !settled[i] && remaining * weights[i] > caps[i] * weight;
                 if ((low && excess >= 0) || (high && excess <= 0)) {
                     settled[i] = true;
                     settledAt[i] = low ? floors[i] : caps[i];
@@ -46,36 +46,37 @@ final class Shares {
                     again = true;
                 }
             }
-            rest = restAfter;
+            remaining = restAfter;
         }
-        return fractions(rest, weights, settled, settledAt);
+        return fractions(remaining, weights, settled, settledAt);
     }
 
     /**
      * Returns the amount that clamping to the bounds adds to the proportional shares, multiplied by {@code weight} to
      * stay integral.
      */
-    private static long excess(long rest, long weight, int[] weights, int[] floors, int[] caps, boolean[] settled) {
+    private static long excess(
+            long remaining, long weight, int[] weights, int[] floors, int[] caps, boolean[] settled) {
         long excess = 0;
         for (int i = 0; i < weights.length; i++) {
             if (!settled[i]) {
-                long plain = rest * weights[i];
+                long plain = remaining * weights[i];
                 excess += Math.clamp(plain, floors[i] * weight, caps[i] * weight) - plain;
             }
         }
         return excess;
     }
 
-    private static Shares fractions(long rest, int[] weights, boolean[] settled, int[] settledAt) {
+    private static Shares fractions(long remaining, int[] weights, boolean[] settled, int[] settledAt) {
         long weight = weightOfUnsettled(weights, settled);
         int[] down = settledAt.clone();
         int[] up = settledAt.clone();
         long[] remainders = new long[down.length];
-        long left = rest;
+        long left = remaining;
         for (int i = 0; i < down.length; i++) {
             if (!settled[i]) {
-                down[i] = (int) (rest * weights[i] / weight);
-                remainders[i] = rest * weights[i] % weight;
+                down[i] = (int) (remaining * weights[i] / weight);
+                remainders[i] = remaining * weights[i] % weight;
                 up[i] = remainders[i] == 0 ? down[i] : down[i] + 1;
                 left -= down[i];
             }
@@ -100,13 +101,13 @@ final class Shares {
     }
 
     /** Returns a recipient's fair share, rounded down. */
-    int down(int taker) {
-        return down[taker];
+    int roundedDown(int recipient) {
+        return roundedDown[recipient];
     }
 
     /** Returns a recipient's fair share, rounded up. */
-    int up(int taker) {
-        return up[taker];
+    int roundedUp(int recipient) {
+        return roundedUp[recipient];
     }
 
     /**
@@ -116,12 +117,12 @@ final class Shares {
      * @param held each recipient's current replica count
      */
     int[] rounded(int[] held) {
-        int[] shares = down.clone();
-        for (int i = 0; i < ups; i++) {
+        int[] shares = roundedDown.clone();
+        for (int i = 0; i < roundUpCount; i++) {
             int best = -1;
-            for (int taker = 0; taker < shares.length; taker++) {
-                if (shares[taker] < up[taker] && (best < 0 || before(taker, best, held))) {
-                    best = taker;
+            for (int recipient = 0; recipient < shares.length; recipient++) {
+                if (shares[recipient] < roundedUp[recipient] && (best < 0 || roundsUpBefore(recipient, best, held))) {
+                    best = recipient;
                 }
             }
             shares[best]++;
@@ -129,9 +130,9 @@ final class Shares {
         return shares;
     }
 
-    private boolean before(int taker, int other, int[] held) {
-        boolean holds = held[taker] > down[taker];
-        boolean otherHolds = held[other] > down[other];
-        return holds == otherHolds ? remainders[taker] > remainders[other] : holds;
+    private boolean roundsUpBefore(int recipient, int other, int[] held) {
+        boolean holds = held[recipient] > roundedDown[recipient];
+        boolean otherHolds = held[other] > roundedDown[other];
+        return holds == otherHolds ? remainders[recipient] > remainders[other] : holds;
     }
 }

@@ -21,7 +21,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class ForcedRecoveryTest {
-    private static final Wanted THREE = Wanted.of(3, 2, 2);
+    private static final DesiredRingState THREE = DesiredRingState.of(3, 2, 2);
 
     @Test
     void thePreviewSortsPartitionsByTheReplicasThatTheyLose() {
@@ -40,7 +40,7 @@ class ForcedRecoveryTest {
     void thePreviewCountsDamagedReplicasAndTheWriteQuorum() {
         Set<String> first = Set.of(Stores.id(0));
         Ring majority = Stores.of(3, 0, THREE).ring;
-        Ring one = Stores.of(3, 0, Wanted.of(3, 1, 1).ledByOne(true)).ring;
+        Ring one = Stores.of(3, 0, DesiredRingState.of(3, 1, 1).withSingleLeader(true)).ring;
 
         assertThat(ForcedRecovery.preview(majority, first, Map.of()).mayLoseWrites())
                 .isEmpty();
@@ -70,7 +70,7 @@ class ForcedRecoveryTest {
 
     @Test
     void theLastReplicaOfAPartitionIsMarkedAsGoneOnlyByAForcedRecovery() {
-        Wanted two = Wanted.of(2, 2, 2);
+        DesiredRingState two = DesiredRingState.of(2, 2, 2);
         Stores stores = Stores.of(6, 0, two);
         List<String> lost = stores(stores.ring.replicas(0));
         // Both members were replaced while they were unreachable, and their disks turn out to be gone afterwards.
@@ -82,13 +82,13 @@ class ForcedRecoveryTest {
         stores.ring = ((RingCheck.Valid) replaced).ring();
         int[] down = lost.stream().mapToInt(id -> Integer.parseInt(id, 16) - 77).toArray();
         Arrays.stream(down).forEach(stores::down);
-        Wanted gone = two.replacing(Map.of(lost.getFirst(), true, lost.getLast(), true));
+        DesiredRingState gone = two.replacing(Map.of(lost.getFirst(), true, lost.getLast(), true));
 
         assertThat(stores.run(gone))
                 .isInstanceOfSatisfying(
                         RingMachine.Waiting.class,
                         waiting -> assertThat(waiting.waits())
-                                .anyMatch(wait -> wait.why().contains("last replica of partition 0")));
+                                .anyMatch(wait -> wait.reason().contains("last replica of partition 0")));
         assertThat(stores(stores.ring.replicas(0))).isEqualTo(lost);
         assertThat(ForcedRecovery.blocksReplacement(stores.ring, Set.copyOf(lost)))
                 .isTrue();
@@ -124,14 +124,14 @@ class ForcedRecoveryTest {
         assertThat(stores.run(THREE.joining(List.of(Stores.pod(1, 11, 0)))))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.PlacementWait(
                         "2 members can hold partitions, but replication factor 3 needs 3..256"))));
-        assertThat(stores.run(Wanted.of(2, 1, 2))).isEqualTo(new RingMachine.Settled());
+        assertThat(stores.run(DesiredRingState.of(2, 1, 2))).isEqualTo(new RingMachine.Settled());
         assertThat(stores(stores.ring.members())).containsExactly(Stores.id(0), Stores.id(11));
     }
 
     @Test
     void aMoveThatTurnsBackWaitsUntilTheNewReplicaHasSharedItsRaftEntries() {
         Stores stores = Stores.of(3, 0, THREE);
-        Wanted four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
         IntStream.range(0, 3).forEach(_ -> stores.step(four));
         int partition = stores.ring.moving().stream()
                 .filter(p -> !stores.ring.isTarget(p, Stores.id(0)))
@@ -150,11 +150,11 @@ class ForcedRecoveryTest {
     void theRebuildFinishesAndNoPartitionIsTakenFromItsSurvivors(@ForAll long seed) {
         Random random = new Random(seed);
         int zones = random.nextInt(4);
-        Wanted first = anySpec(random, 7);
+        DesiredRingState first = anySpec(random, 7);
         int size = first.replicationFactor() + random.nextInt(3);
         Stores stores = Stores.of(size, zones, first);
         List<RingChange.NewMember> pods = new ArrayList<>(Stores.pods(0, size + random.nextInt(4), zones));
-        Wanted spec = random.nextBoolean() ? first : anySpec(random, Math.min(7, pods.size()));
+        DesiredRingState spec = random.nextBoolean() ? first : anySpec(random, Math.min(7, pods.size()));
         int nextStore = pods.size();
         for (int recoveries = 1 + random.nextInt(3); recoveries > 0; recoveries--) {
             for (int steps = random.nextInt(6); steps > 0; steps--) {
@@ -209,15 +209,15 @@ class ForcedRecoveryTest {
                 .allMatch(p -> stores.ring.move(p).getPhase() == MovePhase.COPY);
     }
 
-    private static Wanted anySpec(Random random, int maxFactor) {
+    private static DesiredRingState anySpec(Random random, int maxFactor) {
         int factor = 1 + random.nextInt(maxFactor);
-        return Wanted.of(factor, 1 + random.nextInt(factor), 1 + random.nextInt(factor))
-                .ledByOne(random.nextBoolean());
+        return DesiredRingState.of(factor, 1 + random.nextInt(factor), 1 + random.nextInt(factor))
+                .withSingleLeader(random.nextBoolean());
     }
 
-    private static RingMachine.Next step(Stores stores, Wanted wanted) {
+    private static RingMachine.MachineResult step(Stores stores, DesiredRingState wanted) {
         Ring before = stores.ring;
-        RingMachine.Next next = stores.step(wanted);
+        RingMachine.MachineResult next = stores.step(wanted);
         if (next instanceof RingMachine.Changed) {
             assertFollows(before, stores.ring, Set.of());
         }
@@ -241,7 +241,7 @@ class ForcedRecoveryTest {
 
     /** A partition with a surviving holder keeps one, and never moves from a set of replicas that are all gone. */
     private static void assertFollows(Ring before, Ring after, Set<String> lost) {
-        assertThat(EpochRule.judge(before, after)).isEqualTo(new EpochRule.Accept());
+        assertThat(EpochRule.evaluate(before, after)).isEqualTo(new EpochRule.Accept());
         for (int p = 0; p < after.partitions(); p++) {
             List<String> survivors = before.holders(p).stream()
                     .filter(member -> !member.getDiskGone() && !lost.contains(member.getStoreId()))

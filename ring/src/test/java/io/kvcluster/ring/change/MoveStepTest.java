@@ -211,21 +211,21 @@ class MoveStepTest {
 
     @Test
     void aCancelledMoveIsOverAtOnceOrTurnsBack() {
-        assertThat(shown(MoveStep.of(copy(), 0, false, reports()))).isEqualTo("settled");
+        assertThat(shown(MoveStep.nextStep(copy(), 0, false, reports()))).isEqualTo("settled");
         Ring reading = ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.READ_NEW);
-        assertThat(shown(MoveStep.of(reading, 0, false, reports()))).isEqualTo("BACK");
+        assertThat(shown(MoveStep.nextStep(reading, 0, false, reports()))).isEqualTo("BACK");
     }
 
     @Test
     void otherStepsAreNone() {
         Ring settled = Rings.ring();
-        assertThat(Transitions.illegal(
+        assertThat(Transitions.findIllegal(
                         settled,
                         valid(RingChange.next(
                                 settled, table -> table.getPartitionsBuilder(0).setRead(1)))))
                 .hasSize(1);
         Ring copying = copy();
-        assertThat(Transitions.illegal(
+        assertThat(Transitions.findIllegal(
                         copying,
                         valid(RingChange.next(
                                 copying,
@@ -236,7 +236,7 @@ class MoveStepTest {
                 .singleElement()
                 .asString()
                 .startsWith("partition 0 from ");
-        assertThat(Transitions.illegal(
+        assertThat(Transitions.findIllegal(
                         copying,
                         valid(RingChange.next(
                                 copying, table -> table.getPartitionsBuilder(0).clearMove()))))
@@ -319,10 +319,10 @@ class MoveStepTest {
     }
 
     /** Those not named are up, at the ring's epoch, and tell no copy. */
-    private static Reports reports(StoreReport... told) {
+    private static MemberReports reports(StoreReport... told) {
         List<StoreReport> all = new ArrayList<>(List.of(told));
         if (told.length == 0 || told[0].copies().isEmpty() && told[0].live()) {
-            return new Reports(all);
+            return new MemberReports(all);
         }
         for (int i = 0; i < 4; i++) {
             String id = id(i);
@@ -330,17 +330,17 @@ class MoveStepTest {
                 all.add(at(i, 3));
             }
         }
-        return new Reports(all);
+        return new MemberReports(all);
     }
 
     private static String next(Ring ring, StoreReport... told) {
-        return shown(MoveStep.of(ring, 0, true, told.length == 0 ? reports(at(A, 2)) : reports(told)));
+        return shown(MoveStep.nextStep(ring, 0, true, told.length == 0 ? reports(at(A, 2)) : reports(told)));
     }
 
-    private static String shown(MoveStep.Next next) {
+    private static String shown(MoveStep.StepResult next) {
         return switch (next) {
-            case MoveStep.Next.Stay(String why) -> why;
-            case MoveStep.Next.Become(Partition then, String what) ->
+            case MoveStep.StepResult.Blocked(String why) -> why;
+            case MoveStep.StepResult.Advance(Partition then, String what) ->
                 then.hasMove()
                         ? then.getMove().getPhase().name()
                         : what.equals("has completed its move") ? "arrived" : "settled";

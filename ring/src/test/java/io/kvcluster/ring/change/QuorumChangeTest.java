@@ -21,9 +21,10 @@ class QuorumChangeTest {
         assertHeld(led(2), led(1), "a leader with write 1 needs 3 live replicas and only 2 are up (down: demo-2)");
         assertHeld(led(2), led(3), "a leader with write 3 needs 3 live replicas");
         assertHeld(led(1), led(2), "an election with the current write 1 needs 3 live replicas");
-        assertHeld(led(2), Wanted.of(3, 3, 1), "read 3 and write 1 need 3 live replicas");
-        assertHeld(Wanted.of(3, 2, 2), Wanted.of(3, 1, 3), "read 1 and write 3 need 3 live replicas");
-        assertHeld(Wanted.of(3, 2, 2), led(1), "a leader with write 1 needs 3 live replicas");
+        assertHeld(led(2), DesiredRingState.of(3, 3, 1), "read 3 and write 1 need 3 live replicas");
+        assertHeld(
+                DesiredRingState.of(3, 2, 2), DesiredRingState.of(3, 1, 3), "read 1 and write 3 need 3 live replicas");
+        assertHeld(DesiredRingState.of(3, 2, 2), led(1), "a leader with write 1 needs 3 live replicas");
     }
 
     @Test
@@ -39,7 +40,7 @@ class QuorumChangeTest {
         assertThat(stores.up(2).run(led(1))).isEqualTo(new RingMachine.Settled());
     }
 
-    private static void assertHeld(Wanted from, Wanted to, String reason) {
+    private static void assertHeld(DesiredRingState from, DesiredRingState to, String reason) {
         Stores stores = Stores.of(3, 0, from).down(2);
         Ring before = stores.ring;
 
@@ -47,12 +48,12 @@ class QuorumChangeTest {
                 .isInstanceOfSatisfying(
                         RingMachine.Waiting.class,
                         waiting -> assertThat(waiting.waits())
-                                .allSatisfy(wait -> assertThat(wait.why()).contains(reason)));
+                                .allSatisfy(wait -> assertThat(wait.reason()).contains(reason)));
         assertThat(stores.ring).isEqualTo(before);
         assertThat(stores.up(2).run(to)).isEqualTo(new RingMachine.Settled());
     }
 
-    private static Wanted led(int write) {
-        return Wanted.of(3, 2, write).ledByOne(true);
+    private static DesiredRingState led(int write) {
+        return DesiredRingState.of(3, 2, write).withSingleLeader(true);
     }
 }

@@ -16,7 +16,7 @@ class RingChangeTest {
 
     @Test
     void theFirstRingHasEveryMemberAndEveryPartition() {
-        RingChange.Made made = (RingChange.Made) RingChange.first(first(members(6), 3, 2, 2));
+        RingChange.Created made = (RingChange.Created) RingChange.first(first(members(6), 3, 2, 2));
         Ring ring = made.ring();
 
         assertThat(ring.epoch()).isEqualTo(1);
@@ -63,7 +63,7 @@ class RingChangeTest {
 
     @Test
     void theNextRingIsChainedAndMarksWhatItChanged() {
-        Ring first = ((RingChange.Made) RingChange.first(first(members(4), 2, 1, 2))).ring();
+        Ring first = ((RingChange.Created) RingChange.first(first(members(4), 2, 1, 2))).ring();
         Ring second = valid(
                 RingChange.next(first, table -> table.getPartitionsBuilder(5).setRead(2)));
         Ring third = valid(RingChange.next(second, table -> {
@@ -79,8 +79,8 @@ class RingChangeTest {
                 .hasSize(1);
         assertThat(second.changedEpoch(5)).isEqualTo(2);
         assertThat(third.changedEpoch(5)).isEqualTo(2);
-        assertThat(EpochRule.judge(first, second)).isEqualTo(new EpochRule.Accept());
-        assertThat(EpochRule.judge(second, third)).isEqualTo(new EpochRule.Accept());
+        assertThat(EpochRule.evaluate(first, second)).isEqualTo(new EpochRule.Accept());
+        assertThat(EpochRule.evaluate(second, third)).isEqualTo(new EpochRule.Accept());
     }
 
     @Test
@@ -96,8 +96,8 @@ class RingChangeTest {
         return ((RingCheck.Valid) check).ring();
     }
 
-    private static RingChange.First first(List<RingChange.NewMember> members, int factor, int read, int write) {
-        return new RingChange.First("demo", Rings.CLUSTER_ID, members, factor, read, write, 64, Rings.defaults());
+    private static RingChange.InitialRing first(List<RingChange.NewMember> members, int factor, int read, int write) {
+        return new RingChange.InitialRing("demo", Rings.CLUSTER_ID, members, factor, read, write, 64, Rings.defaults());
     }
 
     private static List<RingChange.NewMember> members(int count) {

@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 
 /** Random wishes, outages and lost disks, in any order: every ring follows the one before, no step skips its proof, and all ends. */
 class RingMachinePropertyTest {
-    private static final Pace PACE = new Pace(2, 3);
+    private static final MoveLimits PACE = new MoveLimits(2, 3);
 
     @Property(tries = 60)
     void whateverIsWantedAndWhoeverIsDownEveryStepIsLegalAndItEnds(@ForAll long seed) {
@@ -36,7 +36,7 @@ class RingMachinePropertyTest {
             stores.up(store).tells(store);
         }
         stores.adoptAll = true;
-        Wanted last = desired.wanted(stores);
+        DesiredRingState last = desired.wanted(stores);
         for (int i = 0; i < 300; i++) {
             if (!(step(stores, desired.wanted(stores)) instanceof RingMachine.Changed)) {
                 assertThat(RingMachine.next(stores.ring, desired.wanted(stores), stores.reports(last), PACE))
@@ -51,13 +51,13 @@ class RingMachinePropertyTest {
         throw new AssertionError("no end: " + stores.ring.table());
     }
 
-    private static boolean isUnplaceable(Stores stores, Wanted wanted) {
+    private static boolean isUnplaceable(Stores stores, DesiredRingState wanted) {
         return RingMachine.next(stores.ring, wanted, stores.reports(wanted), PACE)
                         instanceof RingMachine.Waiting waiting
-                && waiting.waits().stream().anyMatch(wait -> wait.about().equals("placement"));
+                && waiting.waits().stream().anyMatch(wait -> wait.subject().equals("placement"));
     }
 
-    private static void assertEnded(Stores stores, Wanted wanted) {
+    private static void assertEnded(Stores stores, DesiredRingState wanted) {
         Ring ring = stores.ring;
         for (int p = 0; p < ring.partitions(); p++) {
             assertThat(ring.moves(p)).isFalse();
@@ -67,13 +67,13 @@ class RingMachinePropertyTest {
         }
     }
 
-    private static RingMachine.Next step(Stores stores, Wanted wanted) {
+    private static RingMachine.MachineResult step(Stores stores, DesiredRingState wanted) {
         Ring before = stores.ring;
-        Reports reports = stores.reports(wanted);
-        RingMachine.Next next = RingMachine.next(before, wanted, reports, PACE);
+        MemberReports reports = stores.reports(wanted);
+        RingMachine.MachineResult next = RingMachine.next(before, wanted, reports, PACE);
         assertThat(RingMachine.next(before, wanted, reports, PACE)).isEqualTo(next);
         if (next instanceof RingMachine.Changed changed) {
-            assertThat(EpochRule.judge(before, changed.ring())).isEqualTo(new EpochRule.Accept());
+            assertThat(EpochRule.evaluate(before, changed.ring())).isEqualTo(new EpochRule.Accept());
             assertThat(changed.ring().epoch()).isEqualTo(before.epoch() + 1);
             assertSafe(before, changed.ring(), reports);
             assertPace(changed.ring());
@@ -85,16 +85,16 @@ class RingMachinePropertyTest {
     }
 
     /** Said again in other words than the machine's. */
-    private static void assertSafe(Ring before, Ring after, Reports reports) {
-        assertThat(Transitions.illegal(before, after)).isEmpty();
+    private static void assertSafe(Ring before, Ring after, MemberReports reports) {
+        assertThat(Transitions.findIllegal(before, after)).isEmpty();
         for (int p = 0; p < after.partitions(); p++) {
             Set<String> then = ids(before.replicas(p));
             Set<String> now = ids(after.replicas(p));
             if (!then.equals(now)) {
                 long changed = before.changedEpoch(p);
                 for (Member member : before.replicas(p)) {
-                    boolean passed = member.getDiskGone() || reports.adopted(member, changed);
-                    assertThat(passed || !reports.live(member)).isTrue();
+                    boolean passed = member.getDiskGone() || reports.hasAdopted(member, changed);
+                    assertThat(passed || !reports.isLive(member)).isTrue();
                 }
                 assertThat(now).isEqualTo(ids(before.target(p)));
             }
@@ -102,7 +102,9 @@ class RingMachinePropertyTest {
             if (reads && after.moves(p) && ids(after.readers(p)).equals(ids(after.target(p)))) {
                 for (Member member : after.target(p)) {
                     if (after.joins(p, member.getStoreId())) {
-                        assertThat(reports.copy(before, p, member).orElseThrow().complete())
+                        assertThat(reports.copyProof(before, p, member)
+                                        .orElseThrow()
+                                        .complete())
                                 .isTrue();
                     }
                 }
@@ -131,7 +133,7 @@ class RingMachinePropertyTest {
                 }
             }
         }
-        assertThat(in.values()).allMatch(count -> count <= PACE.in());
+        assertThat(in.values()).allMatch(count -> count <= PACE.maxIncoming());
     }
 
     private static void disturb(Stores stores, Random random) {
@@ -186,17 +188,17 @@ class RingMachinePropertyTest {
             }
         }
 
-        Wanted wanted(Stores stores) {
+        DesiredRingState wanted(Stores stores) {
             List<DrainProof> drained = leave.stream()
                     .map(id -> Integer.parseInt(id, 16) - 77)
                     .map(stores::drained)
                     .toList();
             pods.removeIf(pod -> leave.contains(pod.storeId()) || replace.containsKey(pod.storeId()));
-            return Wanted.of(factor, factor, factor)
+            return DesiredRingState.of(factor, factor, factor)
                     .joining(pods)
                     .leaving(leave)
                     .replacing(replace)
-                    .drained(drained);
+                    .withDrainProofs(drained);
         }
     }
 }

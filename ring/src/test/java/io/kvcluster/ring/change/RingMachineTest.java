@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whole operations, ring by ring. */
 class RingMachineTest {
-    private static final Wanted THREE = Wanted.of(3, 2, 2);
+    private static final DesiredRingState THREE = DesiredRingState.of(3, 2, 2);
 
     @Test
     void aRingThatIsWhatIsWantedIsSettled() {
@@ -28,7 +28,7 @@ class RingMachineTest {
     @Test
     void newPodsJoinGetTheirShareAndAreNormal() {
         Stores stores = Stores.of(3, 3, 3, 2, 2);
-        Wanted six = THREE.joining(Stores.pods(0, 6, 3));
+        DesiredRingState six = THREE.joining(Stores.pods(0, 6, 3));
 
         RingMachine.Changed first = (RingMachine.Changed) stores.step(six);
         assertThat(first.ring().members()).hasSize(6);
@@ -48,11 +48,11 @@ class RingMachineTest {
     @Test
     void aMemberLeavesOnlyWithItsOwnProof() {
         Stores stores = Stores.of(4, 0, 3, 2, 2);
-        Set<String> leave = Leavers.choose(stores.ring, 3);
+        Set<String> leave = ScaleDownSelector.choose(stores.ring, 3);
         assertThat(leave).containsExactly(Stores.id(3));
-        Wanted fewer = THREE.leaving(leave);
+        DesiredRingState fewer = THREE.leaving(leave);
 
-        RingMachine.Next end = stores.run(fewer);
+        RingMachine.MachineResult end = stores.run(fewer);
         assertThat(end)
                 .isEqualTo(new RingMachine.Waiting(List.of(
                         new RingMachine.MemberWait("demo-3", "is leaving and has not confirmed that it is drained"))));
@@ -66,10 +66,10 @@ class RingMachineTest {
                         new DrainProof(of.storeId(), 1, of.epoch(), 1, 0, 0),
                         new DrainProof(of.storeId(), 1, of.epoch(), 0, 1, 0),
                         new DrainProof(of.storeId(), 1, of.epoch(), 0, 0, 1))
-                .forEach(proof -> assertThat(stores.step(fewer.drained(List.of(proof))))
+                .forEach(proof -> assertThat(stores.step(fewer.withDrainProofs(List.of(proof))))
                         .as("%s", proof)
                         .isInstanceOf(RingMachine.Waiting.class));
-        assertThat(stores.step(fewer.drained(List.of(of)))).isInstanceOf(RingMachine.Changed.class);
+        assertThat(stores.step(fewer.withDrainProofs(List.of(of)))).isInstanceOf(RingMachine.Changed.class);
         assertThat(stores.ring.members()).extracting(Member::getName).containsExactly("demo-0", "demo-1", "demo-2");
         assertThat(stores.run(THREE)).isEqualTo(new RingMachine.Settled());
     }
@@ -79,16 +79,16 @@ class RingMachineTest {
         Stores stores = Stores.of(4, 0, 3, 2, 2);
         Member member = stores.ring.members().get(3);
 
-        assertThat(new DrainProof(Stores.id(3), 1, stores.ring.epoch(), 0, 0, 0).obstacle(stores.ring, member))
+        assertThat(new DrainProof(Stores.id(3), 1, stores.ring.epoch(), 0, 0, 0).rejectionReason(stores.ring, member))
                 .contains("the ring still assigns it 12 partitions");
     }
 
     @Test
     void anIndexIsNeverUsedAgain() {
         Stores stores = Stores.of(4, 0, 3, 2, 2);
-        Wanted fewer = THREE.leaving(Set.of(Stores.id(3)));
+        DesiredRingState fewer = THREE.leaving(Set.of(Stores.id(3)));
         stores.run(fewer);
-        stores.run(fewer.drained(List.of(stores.drained(3))));
+        stores.run(fewer.withDrainProofs(List.of(stores.drained(3))));
         assertThat(stores.ring.table().getNextMemberIndex()).isEqualTo(4);
 
         stores.run(THREE.joining(List.of(Stores.pod(3, 9, 0))));
@@ -114,15 +114,15 @@ class RingMachineTest {
     void aCancelledScaleUpReturnsToTheOldRing() {
         Stores stores = Stores.of(3, 3, 3, 2, 2);
         List<Partition> before = settled(stores.ring);
-        Wanted six = THREE.joining(Stores.pods(0, 6, 3));
+        DesiredRingState six = THREE.joining(Stores.pods(0, 6, 3));
         for (int epoch = 0; epoch < 2; epoch++) {
             stores.step(six);
         }
         assertThat(phases(stores.ring)).isNotEmpty();
 
-        Wanted back = THREE.leaving(Set.of(Stores.id(3), Stores.id(4), Stores.id(5)));
+        DesiredRingState back = THREE.leaving(Set.of(Stores.id(3), Stores.id(4), Stores.id(5)));
         stores.run(back);
-        stores.run(back.drained(List.of(stores.drained(3), stores.drained(4), stores.drained(5))));
+        stores.run(back.withDrainProofs(List.of(stores.drained(3), stores.drained(4), stores.drained(5))));
         assertThat(stores.ring.members()).hasSize(3);
         assertThat(sets(settled(stores.ring))).isEqualTo(sets(before));
     }
@@ -142,7 +142,7 @@ class RingMachineTest {
     @Test
     void aCancelWhileTheNewSetIsReadGoesThroughBack() {
         Stores stores = Stores.of(3, 0, 3, 2, 2);
-        Wanted four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
         stores.step(four);
         stores.step(four);
         stores.step(four);
@@ -150,7 +150,7 @@ class RingMachineTest {
 
         // the one that joins is lost
         stores.down(3);
-        Wanted without = THREE.replacing(Map.of(Stores.id(3), true));
+        DesiredRingState without = THREE.replacing(Map.of(Stores.id(3), true));
         stores.step(without);
         assertThat(phases(stores.ring)).containsOnly(MovePhase.BACK);
         stores.adopted(0, 1).adopted(1, 1).adopted(2, 1);
@@ -165,7 +165,7 @@ class RingMachineTest {
     @Test
     void aPodWithAnotherDiskTakesThePlaceOfItsEarlierStore() {
         Stores stores = Stores.of(3, 3, 3, 2, 2).down(2);
-        Wanted other = THREE.joining(List.of(Stores.pod(2, 9, 3)));
+        DesiredRingState other = THREE.joining(List.of(Stores.pod(2, 9, 3)));
         assertThat(stores.step(other))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.MemberWait(
                         "demo-2",
@@ -182,7 +182,7 @@ class RingMachineTest {
     @Test
     void aPodThatIsGoneIsReplacedByTheOthers() {
         Stores stores = Stores.of(4, 0, 3, 2, 2).down(3);
-        Wanted without = THREE.replacing(Map.of(Stores.id(3), false));
+        DesiredRingState without = THREE.replacing(Map.of(Stores.id(3), false));
 
         assertThat(stores.run(without)).isEqualTo(new RingMachine.Settled());
         assertThat(stores.ring.members()).hasSize(3);
@@ -216,15 +216,15 @@ class RingMachineTest {
     @Test
     void theReplicationFactorAndTheQuorumsChangeByMovesToo() {
         Stores stores = Stores.of(5, 0, 3, 2, 2);
-        for (Wanted wanted : List.of(
-                Wanted.of(5, 3, 3),
-                Wanted.of(5, 1, 5),
-                Wanted.of(3, 2, 2),
-                Wanted.of(3, 3, 1),
-                Wanted.of(2, 1, 2),
-                Wanted.of(4, 2, 3),
-                Wanted.of(1, 1, 1),
-                Wanted.of(3, 2, 2))) {
+        for (DesiredRingState wanted : List.of(
+                DesiredRingState.of(5, 3, 3),
+                DesiredRingState.of(5, 1, 5),
+                DesiredRingState.of(3, 2, 2),
+                DesiredRingState.of(3, 3, 1),
+                DesiredRingState.of(2, 1, 2),
+                DesiredRingState.of(4, 2, 3),
+                DesiredRingState.of(1, 1, 1),
+                DesiredRingState.of(3, 2, 2))) {
             assertThat(stores.run(wanted)).isEqualTo(new RingMachine.Settled());
             for (int p = 0; p < 16; p++) {
                 assertThat(stores.ring.replicas(p)).hasSize(wanted.replicationFactor());
@@ -237,7 +237,7 @@ class RingMachineTest {
     @Test
     void oneMemberLeadsAllAfterEachReplicaProvedItsCopy() {
         Stores stores = Stores.of(3, 0, 3, 2, 2).silent(2);
-        Wanted led = Wanted.of(3, 2, 2).ledByOne(true);
+        DesiredRingState led = DesiredRingState.of(3, 2, 2).withSingleLeader(true);
         assertThat(stores.run(led)).isInstanceOf(RingMachine.Waiting.class);
         assertThat(stores.ring.table().getMode()).isEqualTo(Mode.SINGLE_LEADER);
         assertThat(stores.ring.isWrittenByLeader(0)).isTrue();
@@ -252,12 +252,13 @@ class RingMachineTest {
         }
         assertThat(first).hasSize(1);
 
-        assertThat(stores.run(Wanted.of(3, 2, 1).ledByOne(true))).isEqualTo(new RingMachine.Settled());
+        assertThat(stores.run(DesiredRingState.of(3, 2, 1).withSingleLeader(true)))
+                .isEqualTo(new RingMachine.Settled());
         assertThat(stores.ring.write(0)).isEqualTo(1);
         assertThat(stores.ring.primary(0).getName()).isEqualTo(first.iterator().next());
         assertThat(stores.ring.needs(0).barrier()).isEqualTo(3);
 
-        assertThat(stores.run(Wanted.of(3, 2, 2))).isEqualTo(new RingMachine.Settled());
+        assertThat(stores.run(DesiredRingState.of(3, 2, 2))).isEqualTo(new RingMachine.Settled());
         assertThat(stores.ring.table().getMode()).isEqualTo(Mode.LEADERLESS);
         assertThat(stores.names(0)).hasSize(3);
     }
@@ -265,25 +266,25 @@ class RingMachineTest {
     @Test
     void quorumsWriteAgainOnlyWhenWhoeverIsLiveKnowsTheKeysOfTheGroups() {
         Stores stores = Stores.of(3, 0, 3, 2, 2);
-        stores.run(Wanted.of(3, 2, 2).ledByOne(true));
+        stores.run(DesiredRingState.of(3, 2, 2).withSingleLeader(true));
         stores.behind(1);
-        RingMachine.Next next = stores.run(Wanted.of(3, 2, 2));
+        RingMachine.MachineResult next = stores.run(DesiredRingState.of(3, 2, 2));
         assertThat(next)
                 .isInstanceOfSatisfying(
                         RingMachine.Waiting.class,
                         waiting -> assertThat(waiting.waits())
-                                .extracting(RingMachine.Wait::why)
+                                .extracting(RingMachine.Wait::reason)
                                 .contains("demo-1 is live but has not applied all entries of its Raft group"));
         stores.down(1);
-        assertThat(stores.run(Wanted.of(3, 2, 2))).isEqualTo(new RingMachine.Settled());
+        assertThat(stores.run(DesiredRingState.of(3, 2, 2))).isEqualTo(new RingMachine.Settled());
     }
 
     @Test
     void noMoreMovesAtOnceThanThePaceAllows() {
         Stores stores = Stores.of(3, 0, 3, 2, 2);
-        Wanted four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
         stores.step(four);
-        stores.step(four, new Pace(2, 1));
+        stores.step(four, new MoveLimits(2, 1));
         assertThat(phases(stores.ring)).containsExactly(MovePhase.COPY, MovePhase.COPY);
         for (int i = 0; i < 3; i++) {
             String storeId = Stores.id(i);
@@ -293,21 +294,21 @@ class RingMachineTest {
                     .isLessThanOrEqualTo(1);
         }
         stores.silent(3);
-        assertThat(stores.step(four, new Pace(2, 1))).isInstanceOf(RingMachine.Waiting.class);
+        assertThat(stores.step(four, new MoveLimits(2, 1))).isInstanceOf(RingMachine.Waiting.class);
     }
 
     @Test
     void nothingBeginsToMoveToAStoreThatIsDownOrFromTooFew() {
         Stores stores = Stores.of(3, 0, 3, 2, 2).down(3);
-        Wanted four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
         stores.step(four);
         assertThat(phases(stores.ring)).isEmpty();
         assertThat(((RingMachine.Waiting) stores.step(four)).waits())
-                .anySatisfy(wait -> assertThat(wait.why()).isEqualTo("demo-3, a target replica, is down"));
+                .anySatisfy(wait -> assertThat(wait.reason()).isEqualTo("demo-3, a target replica, is down"));
 
         stores.up(3).down(0).suspect(1);
         assertThat(((RingMachine.Waiting) stores.step(four)).waits())
-                .anySatisfy(wait -> assertThat(wait.why())
+                .anySatisfy(wait -> assertThat(wait.reason())
                         .isEqualTo("1 of its replicas are healthy, but the copy needs 2 sources"));
     }
 
@@ -315,14 +316,14 @@ class RingMachineTest {
     void whatCannotBePlacedKeepsItsPlaceAndSaysWhy() {
         Stores stores = Stores.of(3, 0, 3, 2, 2);
 
-        assertThat(stores.step(Wanted.of(5, 3, 3)))
+        assertThat(stores.step(DesiredRingState.of(5, 3, 3)))
                 .isEqualTo(new RingMachine.Waiting(List.of(new RingMachine.PlacementWait(
                         "3 members can hold partitions, but replication factor 5 needs 5..256"))));
     }
 
     @Test
     void everyRingFitsItsConfigMapWithEveryPartitionMoving() {
-        RingChange.Made made = (RingChange.Made) RingChange.first(new RingChange.First(
+        RingChange.Created made = (RingChange.Created) RingChange.first(new RingChange.InitialRing(
                 "demo",
                 io.kvcluster.ring.Rings.CLUSTER_ID,
                 Stores.pods(0, 60, 3),
@@ -332,7 +333,7 @@ class RingMachineTest {
                 1024,
                 io.kvcluster.ring.Rings.defaults()));
         Stores stores = new Stores(made.ring());
-        stores.step(Wanted.of(5, 3, 3), new Pace(Pace.MAX, Pace.MAX));
+        stores.step(DesiredRingState.of(5, 3, 3), new MoveLimits(MoveLimits.MAX, MoveLimits.MAX));
 
         assertThat(phases(stores.ring)).hasSizeGreaterThan(900);
         assertThat(RingJson.write(stores.ring.table())).hasSizeLessThan(RingJson.MAX_BYTES);
@@ -353,7 +354,7 @@ class RingMachineTest {
     private static void assertRefused(Stores stores, Set<String> leave, String why) {
         assertThat(((RingMachine.Waiting) stores.step(THREE.leaving(leave))).waits())
                 .anySatisfy(wait ->
-                        assertThat(wait.why()).startsWith("cannot leave: ").contains(why));
+                        assertThat(wait.reason()).startsWith("cannot leave: ").contains(why));
     }
 
     @Test
@@ -377,7 +378,8 @@ class RingMachineTest {
         Stores two = Stores.of(6, 3, 3, 2, 2).down(2).down(5);
         RingMachine.Changed changed =
                 (RingMachine.Changed) two.step(THREE.replacing(Map.of(Stores.id(2), true, Stores.id(5), true)));
-        assertThat(changed.waits()).noneSatisfy(wait -> assertThat(wait.about()).isEqualTo("demo-5"));
+        assertThat(changed.waits())
+                .noneSatisfy(wait -> assertThat(wait.subject()).isEqualTo("demo-5"));
         Stores domains = Stores.of(6, 3, 3, 2, 2).down(2);
         domains.step(THREE.replacing(Map.of(Stores.id(2), true)));
         domains.down(3);
@@ -385,18 +387,18 @@ class RingMachineTest {
                         domains.ring,
                         THREE.replacing(Map.of(Stores.id(2), true, Stores.id(3), true)),
                         domains.reports(THREE),
-                        Pace.defaults()))
+                        MoveLimits.defaults()))
                 .satisfies(
                         next -> assertThat(waits(next))
                                 .anySatisfy(
-                                        wait -> assertThat(wait.why())
+                                        wait -> assertThat(wait.reason())
                                                 .contains(
                                                         "demo-2 in another failure domain is being replaced, and only one domain is replaced at a time")));
     }
 
     @Test
     void twoLostVolumesOfFiveAreReplacedAlthoughEachReplacementNeedsTheOther() {
-        Wanted wanted = Wanted.of(5, 1, 5);
+        DesiredRingState wanted = DesiredRingState.of(5, 1, 5);
         Stores stores = Stores.of(5, 0, wanted).down(3).down(4);
 
         assertThat(stores.run(wanted.replacing(Map.of(Stores.id(3), true, Stores.id(4), true))
@@ -407,12 +409,12 @@ class RingMachineTest {
     @Test
     void aClusterOfTwoReplacesOneLostVolumeButNotAnUnreachableMember() {
         Stores stores = Stores.of(2, 0, 2, 1, 1);
-        Wanted led = Wanted.of(2, 1, 1).ledByOne(true);
+        DesiredRingState led = DesiredRingState.of(2, 1, 1).withSingleLeader(true);
         stores.run(led);
         stores.down(1);
 
         assertThat(waits(stores.step(led.replacing(Map.of(Stores.id(1), false)))))
-                .extracting(RingMachine.Wait::why)
+                .extracting(RingMachine.Wait::reason)
                 .containsExactly("cannot be replaced: only 1 of 2 members are reachable");
         assertThat(stores.run(led.replacing(Map.of(Stores.id(1), true)).joining(List.of(Stores.pod(1, 9, 0)))))
                 .isEqualTo(new RingMachine.Settled());
@@ -422,7 +424,7 @@ class RingMachineTest {
     @Test
     void everyPodGivenAnEmptyDiskAtOnceReplacesNobody() {
         Stores stores = Stores.of(3, 3, 3, 2, 2).down(0).down(1).down(2);
-        Wanted all = THREE.joining(List.of(Stores.pod(0, 7, 3), Stores.pod(1, 8, 3), Stores.pod(2, 9, 3)))
+        DesiredRingState all = THREE.joining(List.of(Stores.pod(0, 7, 3), Stores.pod(1, 8, 3), Stores.pod(2, 9, 3)))
                 .replacing(Map.of(Stores.id(0), true, Stores.id(1), true, Stores.id(2), true));
         Ring before = stores.ring;
 
@@ -446,7 +448,7 @@ class RingMachineTest {
                 .anySatisfy(member -> assertThat(member.getStoreId()).isEqualTo(Stores.id(8)));
     }
 
-    private static List<RingMachine.Wait> waits(RingMachine.Next next) {
+    private static List<RingMachine.Wait> waits(RingMachine.MachineResult next) {
         return switch (next) {
             case RingMachine.Changed changed -> changed.waits();
             case RingMachine.Waiting waiting -> waiting.waits();
@@ -456,7 +458,7 @@ class RingMachineTest {
 
     private static void assertHeld(Stores stores, Map<String, Boolean> replace, String why) {
         assertThat(waits(stores.step(THREE.replacing(replace))))
-                .anySatisfy(wait -> assertThat(wait.why())
+                .anySatisfy(wait -> assertThat(wait.reason())
                         .startsWith("cannot be replaced: ")
                         .contains(why));
     }
@@ -464,7 +466,7 @@ class RingMachineTest {
     @Test
     void thePlanTellsCopiesAndBytesBeforeAnythingBegins() {
         Stores stores = Stores.of(3, 0, 3, 2, 2);
-        Wanted four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
+        DesiredRingState four = THREE.joining(List.of(Stores.pod(3, 3, 0)));
 
         MovePlan grown = possible(MovePlan.of(stores.ring, four, stores.reports(four)));
         long bytes = 12 * (Stores.LOG_BYTES / 16);
@@ -473,12 +475,12 @@ class RingMachineTest {
         assertThat(grown.bytes()).isEqualTo(bytes);
         assertThat(grown.lowestCopies()).isEqualTo(3);
         assertThat(grown.shares()).containsEntry("demo-3", new MovePlan.Share(12, 0, bytes));
-        assertThat(grown.shares().values().stream().mapToInt(MovePlan.Share::gives))
+        assertThat(grown.shares().values().stream().mapToInt(MovePlan.Share::partitionsReleased))
                 .as("each of the twelve is given by one of the others")
                 .satisfies(gives -> assertThat(
                                 gives.stream().mapToInt(Integer::intValue).sum())
                         .isEqualTo(12));
-        assertThat(MovePlan.of(stores.ring, Wanted.of(7, 4, 4), stores.reports(THREE)))
+        assertThat(MovePlan.of(stores.ring, DesiredRingState.of(7, 4, 4), stores.reports(THREE)))
                 .isInstanceOf(MovePlan.Result.Impossible.class);
     }
 
@@ -486,15 +488,15 @@ class RingMachineTest {
     void thePlanCountsWhoIsGivenUpAsMissingAndFewerCopiesAsFewer() {
         Stores stores = Stores.of(4, 0, 3, 2, 2);
         String lost = stores.ring.members().get(1).getStoreId();
-        Wanted replaced = THREE.replacing(Map.of(lost, true)).joining(List.of(Stores.pod(4, 4, 0)));
+        DesiredRingState replaced = THREE.replacing(Map.of(lost, true)).joining(List.of(Stores.pod(4, 4, 0)));
 
         MovePlan plan = possible(MovePlan.of(stores.ring, replaced, stores.reports(replaced)));
         assertThat(plan.partitions()).isEqualTo(12);
         assertThat(plan.copies()).isEqualTo(12);
-        assertThat(plan.shares().get("demo-1").gives()).isEqualTo(12);
+        assertThat(plan.shares().get("demo-1").partitionsReleased()).isEqualTo(12);
         assertThat(plan.lowestCopies()).isEqualTo(2);
 
-        MovePlan fewer = possible(MovePlan.of(stores.ring, Wanted.of(2, 1, 2), stores.reports(THREE)));
+        MovePlan fewer = possible(MovePlan.of(stores.ring, DesiredRingState.of(2, 1, 2), stores.reports(THREE)));
         assertThat(fewer.copies()).isZero();
         assertThat(fewer.partitions()).isEqualTo(16);
         assertThat(fewer.lowestCopies()).isEqualTo(2);
@@ -508,11 +510,11 @@ class RingMachineTest {
     void theHighestOrdinalOfTheLargestZoneLeavesFirst() {
         Ring ring = Stores.of(12, 5, 3, 2, 2).ring; // zones of 3, 3, 2, 2, 2
 
-        assertThat(Leavers.choose(ring, 12)).isEmpty();
-        assertThat(Leavers.choose(ring, 10)).containsExactly(Stores.id(10), Stores.id(11));
-        assertThat(Leavers.choose(ring, 9)).containsExactly(Stores.id(9), Stores.id(10), Stores.id(11));
-        assertThat(Leavers.ordinal("demo-zone-12")).isEqualTo(12);
-        assertThat(Leavers.ordinal("demo")).isEqualTo(-1);
+        assertThat(ScaleDownSelector.choose(ring, 12)).isEmpty();
+        assertThat(ScaleDownSelector.choose(ring, 10)).containsExactly(Stores.id(10), Stores.id(11));
+        assertThat(ScaleDownSelector.choose(ring, 9)).containsExactly(Stores.id(9), Stores.id(10), Stores.id(11));
+        assertThat(ScaleDownSelector.ordinal("demo-zone-12")).isEqualTo(12);
+        assertThat(ScaleDownSelector.ordinal("demo")).isEqualTo(-1);
     }
 
     private static List<MovePhase> phases(Ring ring) {

@@ -32,11 +32,11 @@ final class Stores {
 
     /** Members demo-0 … in zones z0 … one after the other, all partitions placed. */
     static Stores of(int members, int zones, int factor, int read, int write) {
-        return of(members, zones, Wanted.of(factor, read, write));
+        return of(members, zones, DesiredRingState.of(factor, read, write));
     }
 
-    static Stores of(int members, int zones, Wanted wanted) {
-        RingChange.Result made = RingChange.first(new RingChange.First(
+    static Stores of(int members, int zones, DesiredRingState wanted) {
+        RingChange.Result made = RingChange.first(new RingChange.InitialRing(
                 "demo",
                 Rings.CLUSTER_ID,
                 pods(0, members, zones),
@@ -46,7 +46,7 @@ final class Stores {
                 16,
                 Rings.defaults(),
                 wanted.singleLeader()));
-        return new Stores(((RingChange.Made) made).ring());
+        return new Stores(((RingChange.Created) made).ring());
     }
 
     static List<RingChange.NewMember> pods(int from, int to, int zones) {
@@ -118,7 +118,7 @@ final class Stores {
         return this;
     }
 
-    Reports reports(Wanted wanted) {
+    MemberReports reports(DesiredRingState wanted) {
         List<StoreReport> reports = new ArrayList<>();
         Set<String> ids = new HashSet<>();
         for (Member member : ring.members()) {
@@ -131,7 +131,7 @@ final class Stores {
                 reports.add(report(pod.storeId()));
             }
         }
-        return new Reports(reports);
+        return new MemberReports(reports);
     }
 
     private StoreReport report(String storeId) {
@@ -173,12 +173,12 @@ final class Stores {
     }
 
     /** One step; what it makes is published. */
-    RingMachine.Next step(Wanted wanted) {
-        return step(wanted, Pace.defaults());
+    RingMachine.MachineResult step(DesiredRingState wanted) {
+        return step(wanted, MoveLimits.defaults());
     }
 
-    RingMachine.Next step(Wanted wanted, Pace pace) {
-        RingMachine.Next next = RingMachine.next(ring, wanted, reports(wanted), pace);
+    RingMachine.MachineResult step(DesiredRingState wanted, MoveLimits pace) {
+        RingMachine.MachineResult next = RingMachine.next(ring, wanted, reports(wanted), pace);
         if (next instanceof RingMachine.Changed changed) {
             ring = changed.ring();
         }
@@ -186,9 +186,9 @@ final class Stores {
     }
 
     /** Until nothing changes any more; at most so many epochs. */
-    RingMachine.Next run(Wanted wanted) {
+    RingMachine.MachineResult run(DesiredRingState wanted) {
         for (int i = 0; i < 400; i++) {
-            RingMachine.Next next = step(wanted);
+            RingMachine.MachineResult next = step(wanted);
             if (!(next instanceof RingMachine.Changed)) {
                 return next;
             }

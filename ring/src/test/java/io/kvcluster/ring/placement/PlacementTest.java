@@ -184,7 +184,7 @@ class PlacementTest {
     }
 
     private static String why(List<Candidate> candidates, int factor, int partitions) {
-        return ((Placement.Unplaceable) Placement.place(candidates, List.of(), factor, partitions)).why();
+        return ((Placement.Unplaceable) Placement.place(candidates, List.of(), factor, partitions)).reason();
     }
 
     @Provide

@@ -20,7 +20,7 @@ class SharesTest {
 
         assertThat(shares.rounded(new int[] {0, 3, 4})).containsExactly(3, 3, 4);
         assertThat(shares.rounded(new int[] {3, 3, 3})).containsExactly(4, 3, 3);
-        assertThat(new int[] {shares.down(0), shares.up(0)}).containsExactly(3, 4);
+        assertThat(new int[] {shares.roundedDown(0), shares.roundedUp(0)}).containsExactly(3, 4);
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.kvcluster.node.admin;
 
-import io.kvcluster.node.consensus.Groups;
+import io.kvcluster.node.consensus.RaftGroups;
 import io.kvcluster.node.membership.RingKeeper;
-import io.kvcluster.node.repair.Repair;
+import io.kvcluster.node.repair.RepairManager;
 import io.kvcluster.node.repair.RepairReport;
 import io.kvcluster.node.storage.StorageReport;
 import io.kvcluster.node.storage.Store;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Builds the parts of the node status that cover partition moves, draining and Raft groups. Thread-safe. */
-public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups groupsHere) {
+public record MoveReport(Store store, RingKeeper keeper, RepairManager repair, RaftGroups localGroups) {
 
     /**
      * The state that the operator waits on during a rebalance. Instances are equal as long as no relevant progress was
@@ -40,7 +40,7 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
 
     /** Returns the Raft status of each moving partition that this store holds. */
     public List<GroupStatus> groups() {
-        return groupsHere.moving().stream()
+        return localGroups.moving().stream()
                 .map(group -> GroupStatus.newBuilder()
                         .setPartition(group.partition())
                         .setChangedEpoch(group.changedEpoch())
@@ -50,24 +50,24 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
     }
 
     /** Returns the Raft groups that this store leads. */
-    public List<LedGroup> led() {
-        return groupsHere.led().stream()
+    public List<LedGroup> ledGroups() {
+        return localGroups.led().stream()
                 .map(group -> LedGroup.newBuilder()
                         .setPartition(group.partition())
-                        .setTermRing(group.ring())
+                        .setTermRing(group.epoch())
                         .setTerm(group.election())
                         .setLag(group.lag())
                         .build())
                 .toList();
     }
 
-    private static CopyStatus copy(RepairReport.Copy copy) {
+    private static CopyStatus copy(RepairReport.CopyProgress copy) {
         return CopyStatus.newBuilder()
                 .setPartition(copy.partition())
                 .setCopyEpoch(copy.copyEpoch())
                 .setComplete(copy.complete())
-                .addAllExchanged(copy.exchanged())
-                .addAllMet(copy.met())
+                .addAllExchanged(copy.trustedSources())
+                .addAllMet(copy.syncedSources())
                 .setKeys(copy.keys())
                 .build();
     }
@@ -80,7 +80,7 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
         String storeId = store.identity().storeIdText();
         int suspects = 0;
         for (int p = 0; p < ring.partitions(); p++) {
-            boolean suspect = store.suspect(p) || groupsHere.isIncomplete(p);
+            boolean suspect = store.isSuspect(p) || localGroups.isIncomplete(p);
             suspects += suspect && ring.isReplica(p, storeId) ? 1 : 0;
         }
         return suspects;
@@ -89,13 +89,13 @@ public record MoveReport(Store store, RingKeeper keeper, Repair repair, Groups g
     /** Returns the partitions that cannot serve requests on this node. */
     public PartitionHealth health(Ring ring) {
         String storeId = store.identity().storeIdText();
-        Groups.Health groups = groupsHere.health();
+        RaftGroups.Health groups = localGroups.health();
         return PartitionHealth.newBuilder()
                 .addAllLeaderless(groups.leaderless())
                 .addAllIncomplete(groups.incomplete())
                 .addAllStalled(groups.stalled())
                 .addAllSuspect(ring.partitionsOf(storeId).stream()
-                        .filter(store::suspect)
+                        .filter(store::isSuspect)
                         .toList())
                 .setUsesRaft(groups.usesRaft())
                 .build();

@@ -34,12 +34,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServiceImplBase {
     /** Maximum concurrent status watchers: enough for two operator replicas, their restarts and manual use. */
-    static final int WATCHERS = 32;
+    static final int MAX_WATCHERS = 32;
 
-    static final int HINTS = 1_024;
-    static final long LOOK_EVERY_NANOS = 100_000_000;
+    static final int MAX_ADDRESS_HINTS = 1_024;
+    static final long POLL_INTERVAL_NANOS = 100_000_000;
     /** A report is sent on every tenth poll even if nothing has changed. */
-    private static final int LOOKS_A_REPORT = 10;
+    private static final int POLLS_PER_REPORT = 10;
 
     private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern ADDRESS = Pattern.compile("[A-Za-z0-9\\[][-.:A-Za-z0-9_\\[\\]]{0,252}");
@@ -52,8 +52,8 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
     private final Function<RepairRequest, RepairResponse> repairs;
     private final Set<ServerCallStreamObserver<NodeStatus>> watchers = new LinkedHashSet<>();
     private boolean reporting;
-    private int looks;
-    private @Nullable Object told;
+    private int pollsSinceReport;
+    private @Nullable Object lastReportedProgress;
 
     /**
      * @param loop the only thread that accesses the watchers
@@ -83,25 +83,25 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
         // durable.
         ((ServerCallStreamObserver<PushRingResponse>) caller).setOnCancelHandler(() -> {});
         Map<String, String> hints = new HashMap<>();
-        String wrong = collect(request, hints);
-        if (!wrong.isEmpty()) {
-            answer(caller, response(Verdict.INVALID, wrong));
+        String error = validateAndCollectHints(request, hints);
+        if (!error.isEmpty()) {
+            respond(caller, response(Verdict.INVALID, error));
             return;
         }
-        addresses.hint(hints);
-        keeper.offer(request.getRing(), "the operator", decision -> answer(caller, response(decision)));
+        addresses.updateHints(hints);
+        keeper.offer(request.getRing(), "the operator", decision -> respond(caller, response(decision)));
     }
 
     /**
      * Validates the request and collects its address hints. Returns an error message, or an empty string if it is
      * valid.
      */
-    private static String collect(PushRingRequest request, Map<String, String> hints) {
+    private static String validateAndCollectHints(PushRingRequest request, Map<String, String> hints) {
         if (!request.hasRing()) {
             return "ring is required";
         }
-        if (request.getHintsCount() > HINTS) {
-            return "hints has " + request.getHintsCount() + " entries, more than " + HINTS;
+        if (request.getHintsCount() > MAX_ADDRESS_HINTS) {
+            return "hints has " + request.getHintsCount() + " entries, more than " + MAX_ADDRESS_HINTS;
         }
         for (int i = 0; i < request.getHintsCount(); i++) {
             AddressHint hint = request.getHints(i);
@@ -119,7 +119,7 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
     private PushRingResponse response(RingDecision decision) {
         return switch (decision) {
             case RingDecision.Adopted adopted -> response(Verdict.ACCEPTED, "");
-            case RingDecision.Known known -> response(Verdict.ACCEPTED, "");
+            case RingDecision.AlreadyCurrent known -> response(Verdict.ACCEPTED, "");
             case RingDecision.Refused(RingDecision.Cause cause, String why) -> response(verdictOf(cause), why);
         };
     }
@@ -151,7 +151,7 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
         if (now != null) {
             response.setRing(now.table());
         }
-        answer(caller, response.build());
+        respond(caller, response.build());
     }
 
     @Override
@@ -165,9 +165,9 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
         if (watcher.isCancelled()) {
             return;
         }
-        if (watchers.size() >= WATCHERS) {
+        if (watchers.size() >= MAX_WATCHERS) {
             watcher.onError(Status.RESOURCE_EXHAUSTED
-                    .withDescription("WatchStatus has reached its limit of " + WATCHERS + " watchers")
+                    .withDescription("WatchStatus has reached its limit of " + MAX_WATCHERS + " watchers")
                     .asRuntimeException());
             return;
         }
@@ -175,9 +175,9 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
         watcher.onNext(status.get());
         if (!reporting) {
             reporting = true;
-            looks = 0;
-            told = progress.get();
-            loop.after(LOOK_EVERY_NANOS, this::look);
+            pollsSinceReport = 0;
+            lastReportedProgress = progress.get();
+            loop.schedule(POLL_INTERVAL_NANOS, this::pollProgress);
         }
     }
 
@@ -185,28 +185,28 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
      * Polls for progress and reports changes early. Each step of a rebalance waits for status reports, so a one-second
      * interval would dominate its duration.
      */
-    private void look() {
+    private void pollProgress() {
         if (watchers.isEmpty()) {
             reporting = false;
             return;
         }
-        loop.after(LOOK_EVERY_NANOS, this::look);
+        loop.schedule(POLL_INTERVAL_NANOS, this::pollProgress);
         Object now = progress.get();
-        if (++looks >= LOOKS_A_REPORT || !now.equals(told)) {
-            looks = 0;
-            told = now;
-            send();
+        if (++pollsSinceReport >= POLLS_PER_REPORT || !now.equals(lastReportedProgress)) {
+            pollsSinceReport = 0;
+            lastReportedProgress = now;
+            broadcastStatus();
         }
     }
 
     @Override
     public void repair(RepairRequest request, StreamObserver<RepairResponse> caller) {
         ((ServerCallStreamObserver<RepairResponse>) caller).setOnCancelHandler(() -> {});
-        answer(caller, repairs.apply(request));
+        respond(caller, repairs.apply(request));
     }
 
     /** Sends one report to all watchers. A slow watcher skips reports and receives a later one. */
-    private void send() {
+    private void broadcastStatus() {
         NodeStatus now = status.get();
         for (ServerCallStreamObserver<NodeStatus> watcher : watchers) {
             if (!watcher.isCancelled() && watcher.isReady()) {
@@ -215,7 +215,7 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
         }
     }
 
-    private static <T> void answer(StreamObserver<T> caller, T response) {
+    private static <T> void respond(StreamObserver<T> caller, T response) {
         caller.onNext(response);
         caller.onCompleted();
     }

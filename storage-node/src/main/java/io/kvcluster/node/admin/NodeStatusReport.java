@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /** Builds the node's status for the operator from the snapshots that its components publish. Thread-safe. */
 public final class NodeStatusReport implements Supplier<NodeStatus> {
     /** The components that contribute to the status. */
-    public record Rooms(
+    public record Components(
             HealthView health,
             Store store,
             RingKeeper keeper,
@@ -29,48 +29,48 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
     private final NodeInfo info;
     private final Clock clock;
     private final long startedMillis;
-    private final Rooms rooms;
+    private final Components components;
     private final MoveReport moves;
 
     /** @param startedMillis process start time in Unix milliseconds */
-    public NodeStatusReport(NodeInfo info, Clock clock, long startedMillis, Rooms rooms) {
+    public NodeStatusReport(NodeInfo info, Clock clock, long startedMillis, Components components) {
         this.info = info;
         this.clock = clock;
         this.startedMillis = startedMillis;
-        this.rooms = rooms;
-        this.moves = rooms.moves();
+        this.components = components;
+        this.moves = components.moves();
     }
 
     @Override
     public NodeStatus get() {
-        StorageReport storage = rooms.store().report();
+        StorageReport storage = components.store().report();
         LogReport log = storage.log();
-        Ring ring = rooms.keeper().current();
-        HealthView.Health health = rooms.health().now();
-        ClockReport clocks = rooms.peers().clock();
+        Ring ring = components.keeper().current();
+        HealthView.Health health = components.health().current();
+        ClockReport clocks = components.peers().clockReport();
         NodeStatus.Builder status = NodeStatus.newBuilder()
                 .setName(info.name())
                 .setStoreId(storage.identity().storeIdText())
                 .setIncarnation(storage.identity().incarnation())
                 .setClusterId(storage.identity().clusterId())
                 .setPhase(health.phase())
-                .setPhaseMessage(clocks.outOfStep() ? clocks.message() : health.message())
+                .setPhaseMessage(clocks.skewed() ? clocks.message() : health.message())
                 .setDurableLsn(storage.durableLsn())
                 .setStartedEpochMillis(startedMillis)
                 .setDiskFreeBytes(log.diskFreeBytes())
                 .setDiskTotalBytes(log.diskTotalBytes())
                 .setDiskFull(log.diskFull())
-                .addAllPeers(rooms.members().peers())
+                .addAllPeers(components.members().peers())
                 .setVersion(info.version())
                 .setProtocolMin(PeerNetwork.PROTOCOL_MIN)
                 .setProtocolMax(PeerNetwork.PROTOCOL_MAX)
                 .setClockEpochMillis(clock.wallMillis())
-                .setClockOutOfStep(clocks.outOfStep())
+                .setClockOutOfStep(clocks.skewed())
                 .setClockOffsetMillis(clocks.offsetMillis())
                 .setKeys(storage.keys())
-                .setHints(rooms.store().hints().report().hints())
+                .setHints(components.store().hints().report().hints())
                 .setFollowsMoves(true)
-                .setRepair(rooms.repair().status());
+                .setRepair(components.repair().status());
         if (ring == null) {
             status.setSuspectPartitions(storage.suspectPartitions());
         } else {
@@ -84,7 +84,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
         moves.drain().ifPresent(status::setDrain);
         return status.addAllCopies(moves.copies())
                 .addAllGroups(moves.groups())
-                .addAllLed(moves.led())
+                .addAllLed(moves.ledGroups())
                 .setLogBytes(log.logBytes())
                 .build();
     }

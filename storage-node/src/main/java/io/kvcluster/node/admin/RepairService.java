@@ -1,7 +1,7 @@
 package io.kvcluster.node.admin;
 
 import io.kvcluster.node.repair.PartitionReport;
-import io.kvcluster.node.repair.Repair;
+import io.kvcluster.node.repair.RepairManager;
 import io.kvcluster.node.repair.RepairReport;
 import io.kvcluster.node.repair.ScrubReport;
 import io.kvcluster.node.rpc.RepairAccess;
@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 public final class RepairService implements RepairAccess {
     private final String node;
     private final Store store;
-    private final Repair repair;
+    private final RepairManager repair;
     private final RepairMetrics metrics;
 
     /** @param node the node's name */
-    public RepairService(String node, Store store, Repair repair, RepairMetrics metrics) {
+    public RepairService(String node, Store store, RepairManager repair, RepairMetrics metrics) {
         this.node = node;
         this.store = store;
         this.repair = repair;
@@ -36,7 +36,7 @@ public final class RepairService implements RepairAccess {
     }
 
     @Override
-    public RepairResponse ask(RepairRequest request) {
+    public RepairResponse startRepair(RepairRequest request) {
         int partitions = store.report().partitions();
         if (request.getPartitionsCount() > partitions) {
             return refused("partitions has " + request.getPartitionsCount() + " entries, more than " + partitions);
@@ -67,7 +67,7 @@ public final class RepairService implements RepairAccess {
     }
 
     @Override
-    public void tell(GetRepairRequest request, Consumer<GetRepairResponse> done) {
+    public void getRepair(GetRepairRequest request, Consumer<GetRepairResponse> done) {
         GetRepairResponse.Builder response = GetRepairResponse.newBuilder()
                 .setNode(node)
                 .setStoreId(store.identity().storeIdText())
@@ -87,13 +87,13 @@ public final class RepairService implements RepairAccess {
                 .setPartition(report.partition())
                 .setKeys(report.keys())
                 .setTombstones(report.tombstones())
-                .setTree(report.tree())
+                .setTree(report.treeReady())
                 .setRoot(report.root())
                 .setRepairedUpToEpochMillis(report.repairedUpToMillis())
                 .setSuspect(report.suspect())
                 .setScrubbing(report.scrubbing())
                 .setDamagedRecords(report.damaged());
-        for (PartitionReport.WithStore pair : report.pairs()) {
+        for (PartitionReport.PairReport pair : report.pairs()) {
             partition.addPairs(PartitionRepair.Pair.newBuilder()
                     .setStoreId(pair.storeId())
                     .setDirty(pair.dirty())
@@ -113,7 +113,7 @@ public final class RepairService implements RepairAccess {
                 .setTrees(report.trees())
                 .setDirtyPairs(report.dirtyPairs())
                 .setTombstones(report.tombstones())
-                .setOldestExchangeEpochMillis(report.oldestExchangeMillis())
+                .setOldestExchangeEpochMillis(report.oldestSessionMillis())
                 .setSuspectPartitions(store.report().suspectPartitions())
                 .setRepairedUpToEpochMillis(report.repairedUpToMillis())
                 .setHints(hints.hints())
@@ -128,7 +128,7 @@ public final class RepairService implements RepairAccess {
                 .setDamagedRecords(report.damaged())
                 .setDamagedRepaired(totals.corruptRepaired())
                 .setScrub(encode(report.scrub()));
-        for (RepairReport.Running running : report.running()) {
+        for (RepairReport.RunningSession running : report.running()) {
             status.addRunning(RepairStatus.Running.newBuilder()
                     .setPartition(running.partition())
                     .setStoreId(running.storeId())
@@ -139,7 +139,7 @@ public final class RepairService implements RepairAccess {
 
     private static ScrubStatus encode(ScrubReport scrub) {
         return ScrubStatus.newBuilder()
-                .setPartitionsLeft(scrub.left())
+                .setPartitionsLeft(scrub.remaining())
                 .setPartitionsDone(scrub.done())
                 .setRecords(scrub.records())
                 .setBytes(scrub.bytes())

@@ -13,7 +13,7 @@ public record Expiry(long ttlMillis, long atMillis) {
      * Returns the expiry time of a value written now, or 0 for no expiry. A time in the past expires the value
      * immediately.
      */
-    public long from(long nowMillis) {
+    public long expiresAtMillis(long nowMillis) {
         if (atMillis != 0) {
             return Math.max(atMillis, nowMillis + 1);
         }

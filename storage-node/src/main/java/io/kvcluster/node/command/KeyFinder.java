@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface KeyFinder {
     /** Calls {@code done} once, on any thread, possibly before it returns. */
-    void find(Question question, Consumer<Answer> done);
+    void find(Query query, Consumer<Result> done);
 
     /**
      * A request for one page.
@@ -18,20 +18,20 @@ public interface KeyFinder {
      * @param limit 1..{@link Limits#KEYS_PER_PAGE}
      * @param deadlineNanos deadline on the monotonic clock
      */
-    record Question(byte[] prefix, Optional<Key> after, int limit, long deadlineNanos) {}
+    record Query(byte[] prefix, Optional<Key> after, int limit, long deadlineNanos) {}
 
     /** A page or an error. */
-    sealed interface Answer {
+    sealed interface Result {
         /**
          * @param keys live keys in byte order; may be short or empty even if more pages follow
          * @param next exclusive start key of the next page; empty on the last page
          */
-        record Page(List<Key> keys, Optional<Key> next, long ringEpoch) implements Answer {
+        record Page(List<Key> keys, Optional<Key> next, long ringEpoch) implements Result {
             public Page {
                 keys = List.copyOf(keys);
             }
         }
 
-        record Refused(Outcome.NotApplied why) implements Answer {}
+        record Refused(Outcome.NotApplied error) implements Result {}
     }
 }

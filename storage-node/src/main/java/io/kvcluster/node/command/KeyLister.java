@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface KeyLister {
     /** Calls {@code done} once, on any thread, possibly before it returns. */
-    void list(Question question, Consumer<Answer> done);
+    void list(Query query, Consumer<Result> done);
 
     /**
      * A request for one page.
@@ -18,8 +18,8 @@ public interface KeyLister {
      * @param limit 1..{@link Limits#KEYS_PER_PAGE}
      * @param storedRecords return records instead of keys, even if the replica has lost data or has no Raft leader
      */
-    record Question(int partition, Optional<Key> after, int limit, boolean storedRecords) {
-        public Question(int partition, Optional<Key> after, int limit) {
+    record Query(int partition, Optional<Key> after, int limit, boolean storedRecords) {
+        public Query(int partition, Optional<Key> after, int limit) {
             this(partition, after, limit, false);
         }
     }
@@ -49,20 +49,20 @@ public interface KeyLister {
             long unappliedVersion) {}
 
     /** A page or an error. */
-    sealed interface Answer {
+    sealed interface Result {
         /**
          * @param keys in byte order, including deleted and expired keys; empty if records were requested
          * @param records in byte order of their keys; empty unless requested
          * @param last no key follows
          */
         record Page(List<Key> keys, List<StoredRecord> records, boolean last, long ringEpoch, Source source)
-                implements Answer {
+                implements Result {
             public Page {
                 keys = List.copyOf(keys);
                 records = List.copyOf(records);
             }
         }
 
-        record Refused(Outcome.NotApplied why) implements Answer {}
+        record Refused(Outcome.NotApplied error) implements Result {}
     }
 }

@@ -12,7 +12,7 @@ public sealed interface Outcome {
      * @param version the write's HLC timestamp
      * @param contextToken opaque causal context that covers the write
      */
-    record Applied(long version, byte[] contextToken, Service service) implements Outcome {}
+    record Applied(long version, byte[] contextToken, ServingInfo servedBy) implements Outcome {}
 
     /**
      * The read completed.
@@ -20,7 +20,7 @@ public sealed interface Outcome {
      * @param siblings the key's concurrent versions, greatest dot first; the key is not found if none is live
      * @param contextToken opaque causal context of the read, which also covers known tombstones
      */
-    record Read(List<Version> siblings, byte[] contextToken, Service service) implements Outcome {
+    record Read(List<Version> siblings, byte[] contextToken, ServingInfo servedBy) implements Outcome {
         public Read {
             siblings = List.copyOf(siblings);
         }
@@ -84,12 +84,12 @@ public sealed interface Outcome {
     /**
      * One version of a key. A tombstone is marked as deleted and has no bytes.
      *
-     * @param holder the buffer into which the record was read; must not be modified
-     * @param start offset of the value in the buffer
-     * @param bytes length of the value
+     * @param buffer the buffer into which the record was read; must not be modified
+     * @param offset offset of the value in the buffer
+     * @param length length of the value
      * @param expiresAtMillis expiry in Unix milliseconds; 0 for no expiry
      */
-    record Version(long version, byte[] holder, int start, int bytes, boolean deleted, long expiresAtMillis) {
+    record Version(long version, byte[] buffer, int offset, int length, boolean deleted, long expiresAtMillis) {
         /** @param value must not be modified */
         public Version(long version, byte[] value, boolean deleted) {
             this(version, value, deleted, 0);
@@ -101,7 +101,7 @@ public sealed interface Outcome {
 
         /** Returns the value, which may be the backing array and must not be modified. */
         public byte[] value() {
-            return bytes == holder.length ? holder : Arrays.copyOfRange(holder, start, start + bytes);
+            return length == buffer.length ? buffer : Arrays.copyOfRange(buffer, offset, offset + length);
         }
     }
 
@@ -109,5 +109,5 @@ public sealed interface Outcome {
      * Response metadata: the coordinator's name, the consistency level used, the number of replicas that responded, and
      * the coordinator's ring epoch.
      */
-    record Service(String node, ConsistencyLevel level, int replicas, long ringEpoch) {}
+    record ServingInfo(String node, ConsistencyLevel level, int replicas, long ringEpoch) {}
 }

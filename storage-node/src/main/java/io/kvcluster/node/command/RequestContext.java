@@ -36,21 +36,21 @@ public record RequestContext(
     }
 
     /** Returns a copy with the given condition, or this instance if the condition is null. */
-    public RequestContext under(@Nullable Condition its) {
-        return its == null
+    public RequestContext withCondition(@Nullable Condition newCondition) {
+        return newCondition == null
                 ? this
-                : new RequestContext(level, deadlineNanos, requestId, forwarded, its, forwardToLeader);
+                : new RequestContext(level, deadlineNanos, requestId, forwarded, newCondition, forwardToLeader);
     }
 
     /** Returns a copy with another consistency level. */
-    public RequestContext at(ConsistencyLevel other) {
+    public RequestContext withLevel(ConsistencyLevel other) {
         return new RequestContext(other, deadlineNanos, requestId, forwarded, condition, forwardToLeader);
     }
 
     /** A precondition on the key that must hold for a write to be applied. */
     public sealed interface Condition {
-        /** @param present the key's current version; 0 if it has no value */
-        boolean holds(long present);
+        /** @param currentVersion the key's current version; 0 if it has no value */
+        boolean holds(long currentVersion);
 
         /**
          * Requires the key to have the given version.

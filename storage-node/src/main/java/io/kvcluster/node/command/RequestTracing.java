@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public interface RequestTracing {
     RequestTracing OFF = new RequestTracing() {
         @Override
-        public boolean on() {
+        public boolean isEnabled() {
             return false;
         }
 
@@ -24,7 +24,7 @@ public interface RequestTracing {
     };
 
     /** False if nothing records spans. Callers then skip the other methods. */
-    boolean on();
+    boolean isEnabled();
 
     /**
      * Starts the server span of an HTTP request and makes it current on the calling thread.

@@ -11,14 +11,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
-import io.kvcluster.node.peer.UnreadableException;
+import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.proto.raft.GroupAppend;
 import io.kvcluster.proto.raft.GroupAppended;
 import io.kvcluster.proto.raft.GroupMessage;
 import io.kvcluster.proto.raft.GroupReplica;
 import io.kvcluster.raft.Entry;
+import io.kvcluster.raft.LogPosition;
 import io.kvcluster.raft.Message;
-import io.kvcluster.raft.Place;
 import io.kvcluster.raft.Term;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class AppendCodec {
     /** Converts the encoded entries of an append. */
     interface Entries {
         /** @param after the index before the first entry */
-        List<Entry> arrived(long after, List<ByteString> entries) throws UnreadableException;
+        List<Entry> arrived(long after, List<ByteString> entries) throws MalformedMessageException;
     }
 
     // --- encoding
@@ -58,8 +58,8 @@ final class AppendCodec {
         int fields = framed(size(append.previous()))
                 + size(GroupAppend.COMMIT_FIELD_NUMBER, append.commit())
                 + size(GroupAppend.ROUND_FIELD_NUMBER, append.round())
-                + size(GroupAppend.HEALS_FIELD_NUMBER, append.heals())
-                + size(GroupAppend.EVERYWHERE_FIELD_NUMBER, append.everywhere());
+                + size(GroupAppend.HEALS_FIELD_NUMBER, append.restoredGeneration())
+                + size(GroupAppend.EVERYWHERE_FIELD_NUMBER, append.minMatchIndex());
         int all = fields;
         for (ByteString entry : entries) {
             all += framed(entry.size());
@@ -72,8 +72,8 @@ final class AppendCodec {
             write(out, GroupAppend.PREVIOUS_FIELD_NUMBER, append.previous());
             write(out, GroupAppend.COMMIT_FIELD_NUMBER, append.commit());
             write(out, GroupAppend.ROUND_FIELD_NUMBER, append.round());
-            write(out, GroupAppend.HEALS_FIELD_NUMBER, append.heals());
-            write(out, GroupAppend.EVERYWHERE_FIELD_NUMBER, append.everywhere());
+            write(out, GroupAppend.HEALS_FIELD_NUMBER, append.restoredGeneration());
+            write(out, GroupAppend.EVERYWHERE_FIELD_NUMBER, append.minMatchIndex());
             ByteString message = UnsafeByteOperations.unsafeWrap(head);
             for (ByteString entry : entries) {
                 message = message.concat(beforeEntry(entry.size())).concat(entry); // does not copy the entry
@@ -91,8 +91,8 @@ final class AppendCodec {
     }
 
     static ByteString encode(Message.Appended appended) {
-        Message.Replica replica = appended.replica();
-        int state = size(GroupReplica.LIFE_FIELD_NUMBER, replica.life()) + (replica.whole() ? 2 : 0);
+        Message.ReplicaState replica = appended.replica();
+        int state = size(GroupReplica.LIFE_FIELD_NUMBER, replica.generation()) + (replica.complete() ? 2 : 0);
         int fields = size(GroupAppended.MATCH_FIELD_NUMBER, appended.match())
                 + size(GroupAppended.ROUND_FIELD_NUMBER, appended.round())
                 + framed(state);
@@ -104,8 +104,8 @@ final class AppendCodec {
             write(out, GroupAppended.MATCH_FIELD_NUMBER, appended.match());
             write(out, GroupAppended.ROUND_FIELD_NUMBER, appended.round());
             begin(out, GroupAppended.REPLICA_FIELD_NUMBER, state);
-            write(out, GroupReplica.LIFE_FIELD_NUMBER, replica.life());
-            write(out, GroupReplica.WHOLE_FIELD_NUMBER, replica.whole() ? 1 : 0);
+            write(out, GroupReplica.LIFE_FIELD_NUMBER, replica.generation());
+            write(out, GroupReplica.WHOLE_FIELD_NUMBER, replica.complete() ? 1 : 0);
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }
@@ -113,17 +113,18 @@ final class AppendCodec {
     }
 
     // --- decoding; the input is positioned after the tag
-    static Message.Append append(Term term, CodedInputStream in, Entries here) throws IOException, UnreadableException {
-        Place previous = Place.START;
+    static Message.Append append(Term term, CodedInputStream in, Entries here)
+            throws IOException, MalformedMessageException {
+        LogPosition previous = LogPosition.START;
         List<ByteString> entries = new ArrayList<>(1);
         long commit = 0;
         long round = 0;
-        long heals = 0;
-        long everywhere = 0;
+        long restoredGeneration = 0;
+        long minMatchIndex = 0;
         int outer = in.pushLimit(in.readRawVarint32());
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if (tag == PREVIOUS) {
-                previous = ProtoFields.place(in);
+                previous = ProtoFields.position(in);
             } else if (tag == ENTRY) {
                 entries.add(in.readBytes());
             } else if (tag == COMMIT) {
@@ -131,22 +132,28 @@ final class AppendCodec {
             } else if (tag == ROUND) {
                 round = in.readUInt64();
             } else if (tag == HEALS) {
-                heals = in.readUInt64();
+                restoredGeneration = in.readUInt64();
             } else if (tag == EVERYWHERE) {
-                everywhere = in.readUInt64();
+                minMatchIndex = in.readUInt64();
             } else {
                 in.skipField(tag);
             }
         }
         in.popLimit(outer);
         return new Message.Append(
-                term, previous, here.arrived(previous.index(), entries), commit, round, everywhere, heals);
+                term,
+                previous,
+                here.arrived(previous.index(), entries),
+                commit,
+                round,
+                minMatchIndex,
+                restoredGeneration);
     }
 
     static Message.Appended appended(Term term, CodedInputStream in) throws IOException {
         long match = 0;
         long round = 0;
-        Message.Replica replica = new Message.Replica(0, false);
+        Message.ReplicaState replica = new Message.ReplicaState(0, false);
         int outer = in.pushLimit(in.readRawVarint32());
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if (tag == MATCH) {
@@ -163,20 +170,22 @@ final class AppendCodec {
         return new Message.Appended(term, match, round, replica);
     }
 
-    private static Message.Replica replica(CodedInputStream in) throws IOException {
-        long life = 0;
-        boolean whole = false;
+    private static Message.ReplicaState replica(CodedInputStream in) throws IOException {
+        long generation = 0;
+        boolean complete = false;
         int outer = in.pushLimit(in.readRawVarint32());
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if (tag == LIFE) {
-                life = in.readUInt64();
+                generation = in.readUInt64();
             } else if (tag == WHOLE) {
-                whole = in.readBool();
+                complete = in.readBool();
             } else {
                 in.skipField(tag);
             }
         }
         in.popLimit(outer);
-        return life == 0 && whole ? Message.Replica.SOUND : new Message.Replica(life, whole);
+        return generation == 0 && complete
+                ? Message.ReplicaState.INITIAL
+                : new Message.ReplicaState(generation, complete);
     }
 }

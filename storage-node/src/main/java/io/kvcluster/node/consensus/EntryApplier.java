@@ -1,9 +1,9 @@
 package io.kvcluster.node.consensus;
 
-import io.kvcluster.node.replica.GroupSide;
+import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.raft.Entry;
-import io.kvcluster.raft.Place;
+import io.kvcluster.raft.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,24 +18,24 @@ final class EntryApplier {
 
     /** The Raft replica that owns the entries. */
     interface Host {
-        /** See {@link Group#run}. */
+        /** See {@link RaftReplica#run}. */
         void run(Runnable task);
 
         /** More entries may be ready for compaction. */
         void entryStored();
 
-        /** Durably raises {@link KeptGroup#released()}. */
+        /** Durably raises {@link PersistedGroup#released()}. */
         void writeReleased(long index, Runnable durable);
     }
 
     private final Host host;
-    private final HeldEntries entries;
+    private final RaftEntryCache entries;
     private final EvictedEntries evicted;
     private final Proposals proposals;
-    private final ReadPoints reads;
-    private final CopyWriter writer;
+    private final PendingReads reads;
+    private final RecordWriter writer;
     private final ReleaseMarker releases;
-    private final LatestRing latestRing;
+    private final CommittedEpoch latestRing;
 
     /** Committed and durable on this replica. Ahead of {@link #applied} while evicted entries are read back. */
     private long committed;
@@ -51,21 +51,21 @@ final class EntryApplier {
     EntryApplier(
             Host host,
             Loop loop,
-            GroupSide copy,
-            KeptGroup kept,
-            HeldEntries entries,
+            RaftStateMachine stateMachine,
+            PersistedGroup persisted,
+            RaftEntryCache entries,
             EvictedEntries evicted,
             Proposals proposals,
-            ReadPoints reads) {
+            PendingReads reads) {
         this.host = host;
         this.entries = entries;
         this.evicted = evicted;
         this.proposals = proposals;
         this.reads = reads;
-        this.releases = new ReleaseMarker(entries, kept.released(), host::writeReleased, this::markStored);
-        this.writer = new CopyWriter(loop, entries, copy, host::run, this::recordDurable);
-        this.latestRing = new LatestRing(kept.stored().start().term().ring());
-        resetTo(kept.stored().start().index());
+        this.releases = new ReleaseMarker(entries, persisted.released(), host::writeReleased, this::markStored);
+        this.writer = new RecordWriter(loop, entries, stateMachine, host::run, this::recordDurable);
+        this.latestRing = new CommittedEpoch(persisted.stored().start().term().epoch());
+        resetTo(persisted.stored().start().index());
     }
 
     long appliedIndex() {
@@ -78,7 +78,7 @@ final class EntryApplier {
 
     /** Starts writing the records of all applied entries without waiting for the next batch. */
     void flush() {
-        writer.hurry();
+        writer.flush();
     }
 
     /** Whether an entry that was committed under this ring epoch or a later one is stored. */
@@ -87,9 +87,9 @@ final class EntryApplier {
     }
 
     /** Continues after a state transfer up to this position. */
-    void restart(Place start) {
+    void restart(LogPosition start) {
         resetTo(start.index());
-        latestRing.committed(start.index(), start.term().ring());
+        latestRing.committed(start.index(), start.term().epoch());
     }
 
     private void resetTo(long index) {
@@ -111,8 +111,8 @@ final class EntryApplier {
             applied++;
         }
         for (long index = before + 1; index <= applied; index++) {
-            HeldEntry entry = entries.get(index);
-            latestRing.committed(index, entry.entry.term().ring());
+            RaftEntry entry = entries.get(index);
+            latestRing.committed(index, entry.entry.term().epoch());
             proposals.decided(index, entry);
         }
         if (applied < committed && !loading) {
@@ -122,7 +122,7 @@ final class EntryApplier {
         reads.applied(applied);
     }
 
-    private static boolean needsLoading(HeldEntry entry) {
+    private static boolean needsLoading(RaftEntry entry) {
         return entry.isEvicted() && !entry.stored;
     }
 
@@ -144,7 +144,7 @@ final class EntryApplier {
     }
 
     /** A release counts as stored only after the release marker covers it. */
-    private void recordDurable(HeldEntry entry) {
+    private void recordDurable(RaftEntry entry) {
         if (entry.isRelease) {
             releases.stored(entry, applied);
         } else {
@@ -152,8 +152,8 @@ final class EntryApplier {
         }
     }
 
-    private void markStored(HeldEntry entry) {
-        entries.stored(entry);
+    private void markStored(RaftEntry entry) {
+        entries.markStored(entry);
         while (stored < applied && entries.get(stored + 1).stored) {
             stored++;
         }

@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 final class EvictedEntries {
     private final EntryLoader loader;
     private final int partition;
-    private final HeldEntries entries;
+    private final RaftEntryCache entries;
     private final Consumer<Runnable> group;
     private boolean unreadable;
     private boolean closed;
 
     /** @param group runs a task of the group */
-    EvictedEntries(EntryLoader loader, int partition, HeldEntries entries, Consumer<Runnable> group) {
+    EvictedEntries(EntryLoader loader, int partition, RaftEntryCache entries, Consumer<Runnable> group) {
         this.loader = loader;
         this.partition = partition;
         this.entries = entries;
@@ -35,7 +35,7 @@ final class EvictedEntries {
      * @param expected the entries from index {@code first} on
      * @param done receives them with their payloads, in a task of the group; none if one of them is damaged or no longer in the log
      */
-    void read(long first, List<Entry> expected, Consumer<List<HeldEntry>> done) {
+    void read(long first, List<Entry> expected, Consumer<List<RaftEntry>> done) {
         int count = 0;
         for (int i = 0; i < expected.size(); i++) {
             if (isCurrent(first + i, expected.get(i)) && entries.get(first + i).isEvicted()) {
@@ -51,17 +51,17 @@ final class EvictedEntries {
                 found -> group.accept(() -> done.accept(join(first, expected, requested, found))));
     }
 
-    private List<HeldEntry> join(long first, List<Entry> expected, int requested, List<byte[]> found) {
+    private List<RaftEntry> join(long first, List<Entry> expected, int requested, List<byte[]> found) {
         for (int i = 0; i < expected.size(); i++) {
             if (!isCurrent(first + i, expected.get(i))) {
                 return List.of();
             }
         }
-        List<HeldEntry> joined = new ArrayList<>(expected.size());
+        List<RaftEntry> joined = new ArrayList<>(expected.size());
         for (int i = 0; i < expected.size(); i++) {
-            HeldEntry entry = entries.get(first + i);
+            RaftEntry entry = entries.get(first + i);
             if (entry.isEvicted()) {
-                entry = i < found.size() ? HeldEntry.decodeOrNull(found.get(i)) : null;
+                entry = i < found.size() ? RaftEntry.decodeOrNull(found.get(i)) : null;
                 if (entry == null || !entry.entry.equals(expected.get(i))) {
                     unreadable |= i < requested; // otherwise it was evicted during the read
                     return List.of();

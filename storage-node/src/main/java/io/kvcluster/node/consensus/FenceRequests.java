@@ -3,13 +3,13 @@ package io.kvcluster.node.consensus;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerRequest;
-import io.kvcluster.node.peer.Received;
-import io.kvcluster.node.peer.UnreadableException;
-import io.kvcluster.node.replica.GroupSide;
-import io.kvcluster.node.replica.Held;
+import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.proto.peer.FenceAnswer;
 import io.kvcluster.proto.peer.PeerMessage;
 import java.util.List;
@@ -25,28 +25,28 @@ final class FenceRequests {
         this.settings = settings;
     }
 
-    void serve(PeerRequest request) throws UnreadableException {
-        GroupSide copy = replicas.get(request.partition()).group();
-        Key key = Received.key(request.message().getFenceRequest().getKey());
-        Refusal refusal = copy.judge(request.epoch());
+    void serve(PeerRequest request) throws MalformedMessageException {
+        RaftStateMachine copy = replicas.get(request.partition()).stateMachine();
+        Key key = PeerValueDecoder.key(request.message().getFenceRequest().getKey());
+        Refusal refusal = copy.checkEpoch(request.epoch());
         if (refusal != null) {
-            request.refuse(refusal);
+            request.reject(refusal);
             return;
         }
         ReadListener leader = new ReadListener() {
             @Override
-            public void held(Held held) {
+            public void onRecord(RecordView held) {
                 FenceAnswer.Builder answer = FenceAnswer.newBuilder();
                 byte[] encoded = held.encoded();
                 if (encoded != null) {
                     answer.setRecord(UnsafeByteOperations.unsafeWrap(encoded));
                 }
-                request.answer(PeerMessage.newBuilder().setFenceAnswer(answer));
+                request.respond(PeerMessage.newBuilder().setFenceAnswer(answer));
             }
 
             @Override
             public void refused(Refusal why) {
-                request.refuse(why);
+                request.reject(why);
             }
         };
         if (settings.keeps(GroupRule.ANSWER_BEHIND_THE_FENCE)) {

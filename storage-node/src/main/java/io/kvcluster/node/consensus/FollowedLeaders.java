@@ -1,7 +1,7 @@
 package io.kvcluster.node.consensus;
 
+import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerRequest;
-import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.raft.ConfirmAnswer;
 import io.kvcluster.proto.raft.ConfirmRequest;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * node.
  */
 final class FollowedLeaders {
-    private final AtomicReferenceArray<Raft.@Nullable Followed> byPartition;
+    private final AtomicReferenceArray<Raft.@Nullable FollowedLeader> byPartition;
 
     FollowedLeaders(int partitions) {
         this.byPartition = new AtomicReferenceArray<>(partitions);
@@ -25,36 +25,36 @@ final class FollowedLeaders {
 
     /** Called on the partition's loop after each Raft step. */
     @SuppressWarnings("ReferenceEquality") // a false mismatch only causes a redundant write
-    void follows(int partition, Raft.@Nullable Followed leader) {
+    void publish(int partition, Raft.@Nullable FollowedLeader leader) {
         if (byPartition.getPlain(partition) != leader) {
             byPartition.set(partition, leader);
         }
     }
 
     /** Thread-safe. */
-    void serve(PeerRequest request) throws UnreadableException {
-        ConfirmRequest question = request.message().getConfirmRequest();
-        int groups = question.getPartitionsCount();
-        if (question.getRingsCount() != groups || question.getElectionsCount() != groups) {
-            throw new UnreadableException("leadership check for " + groups + " groups has " + question.getRingsCount()
-                    + " ring epochs and " + question.getElectionsCount() + " election numbers");
+    void serve(PeerRequest request) throws MalformedMessageException {
+        ConfirmRequest check = request.message().getConfirmRequest();
+        int groups = check.getPartitionsCount();
+        if (check.getRingsCount() != groups || check.getElectionsCount() != groups) {
+            throw new MalformedMessageException("leadership check for " + groups + " groups has "
+                    + check.getRingsCount() + " ring epochs and " + check.getElectionsCount() + " election numbers");
         }
         ConfirmAnswer.Builder answer = ConfirmAnswer.newBuilder();
         for (int i = 0; i < groups; i++) {
-            Raft.Followed followed = of(question.getPartitions(i));
+            Raft.FollowedLeader followed = of(check.getPartitions(i));
             if (followed != null
-                    && followed.term().ring() == question.getRings(i)
-                    && followed.term().election() == question.getElections(i)
+                    && followed.term().epoch() == check.getRings(i)
+                    && followed.term().election() == check.getElections(i)
                     && followed.leader().equals(request.storeId())) {
-                answer.addLives(1 + followed.life());
+                answer.addLives(1 + followed.generation());
             } else {
                 answer.addLives(0);
             }
         }
-        request.answer(PeerMessage.newBuilder().setConfirmAnswer(answer));
+        request.respond(PeerMessage.newBuilder().setConfirmAnswer(answer));
     }
 
-    private Raft.@Nullable Followed of(int partition) {
+    private Raft.@Nullable FollowedLeader of(int partition) {
         return Integer.compareUnsigned(partition, byPartition.length()) < 0 ? byPartition.get(partition) : null;
     }
 }

@@ -6,22 +6,22 @@ import org.jspecify.annotations.Nullable;
 /** Raft events for metrics and logs. Called on core loops; must be fast. */
 public interface GroupEvents {
     /** This store joined the partition's group. */
-    default void began(int partition) {}
+    default void joined(int partition) {}
 
     /** This store left the partition's group. */
-    default void ended(int partition) {}
+    default void left(int partition) {}
 
     /** @param leader null if no leader is known */
-    default void led(int partition, @Nullable String leader, Term term) {}
+    default void leaderChanged(int partition, @Nullable String leader, Term term) {}
 
     /** Called on each tick while this store leads, with the lag of the slowest member. */
-    default void lags(int partition, long entries) {}
+    default void lagMeasured(int partition, long entries) {}
 
     /** A key was promoted to the group. */
-    default void tookOver(int partition) {}
+    default void keyPromoted(int partition) {}
 
     /** This replica started a state transfer. */
-    default void copies(int partition) {}
+    default void stateTransferStarted(int partition) {}
 
     GroupEvents NONE = new GroupEvents() {};
 }

@@ -3,7 +3,7 @@ package io.kvcluster.node.consensus;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.proto.raft.GroupState;
 import io.kvcluster.raft.Effect;
-import io.kvcluster.raft.Place;
+import io.kvcluster.raft.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +37,8 @@ final class GroupLogWriter {
     void append(Effect.Persist persist, List<ByteBuffer> entries, Runnable durable) {
         byte[] changedState = STATE_UNCHANGED;
         Effect.Persist previous = lastPersist;
-        if (previous == null || !persist.promisesTheSame(previous)) {
-            GroupState next = KeptGroup.state(persist, state.getReleased());
+        if (previous == null || !persist.hasSameHardState(previous)) {
+            GroupState next = PersistedGroup.state(persist, state.getReleased());
             changedState = next.equals(state) ? STATE_UNCHANGED : next.toByteArray();
             state = next;
             compactedBytes = 0;
@@ -51,13 +51,13 @@ final class GroupLogWriter {
     }
 
     /** Writes the state outside a Raft step, so that the log can discard the entries up to {@code start}. */
-    void writeState(Place start, long lastIndex, Runnable durable) {
-        state = state.toBuilder().setStart(GroupCodec.encode(start)).build();
+    void writeState(LogPosition start, long lastIndex, Runnable durable) {
+        state = state.toBuilder().setStart(RaftCodec.encode(start)).build();
         compactedBytes = 0;
         log.write(partition, new RaftLog.Write(state.toByteArray(), start.index(), lastIndex, List.of()), durable);
     }
 
-    /** Raises {@link KeptGroup#released()} for the next state write. */
+    /** Raises {@link PersistedGroup#released()} for the next state write. */
     void raiseReleased(long index) {
         state = state.toBuilder()
                 .setReleased(Math.max(state.getReleased(), index))

@@ -4,7 +4,7 @@ import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MovePhase;
-import io.kvcluster.raft.Members;
+import io.kvcluster.raft.RaftMembers;
 import io.kvcluster.raft.VoterSet;
 import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
@@ -22,32 +22,32 @@ final class GroupMembers {
      * Every Raft step reads the membership. Many groups have the same one, and a shared instance stays in the CPU
      * cache.
      */
-    private static final Interner<Members> SHARED = Interners.newWeakInterner();
+    private static final Interner<RaftMembers> SHARED = Interners.newWeakInterner();
 
     private GroupMembers() {}
 
-    static Members of(Ring ring, int partition) {
-        return SHARED.intern(named(ring, partition));
+    static RaftMembers of(Ring ring, int partition) {
+        return SHARED.intern(fromRing(ring, partition));
     }
 
-    private static Members named(Ring ring, int partition) {
+    private static RaftMembers fromRing(Ring ring, int partition) {
         long epoch = ring.changedEpoch(partition);
-        VoterSet present =
+        VoterSet current =
                 voters(ring.replicas(partition), ring.hasSingleLeader(partition) ? ring.write(partition) : 0);
         if (!ring.moves(partition)) {
-            return new Members(epoch, List.of(present), Set.of(), ring.recoveryEpoch());
+            return new RaftMembers(epoch, List.of(current), Set.of(), ring.recoveryEpoch());
         }
         if (ring.move(partition).getPhase() == MovePhase.COPY) {
             Set<String> joining = stores(ring.target(partition));
-            joining.removeAll(present.voters());
-            return new Members(epoch, List.of(present), joining, ring.recoveryEpoch());
+            joining.removeAll(current.voters());
+            return new RaftMembers(epoch, List.of(current), joining, ring.recoveryEpoch());
         }
         VoterSet target =
                 voters(ring.target(partition), ring.targetHasSingleLeader(partition) ? ring.targetWrite(partition) : 0);
         List<VoterSet> sets = ring.move(partition).getPhase() == MovePhase.BACK
-                ? List.of(target, present)
-                : List.of(relaxed(present, target), target);
-        return new Members(epoch, sets, Set.of(), ring.recoveryEpoch());
+                ? List.of(target, current)
+                : List.of(relaxed(current, target), target);
+        return new RaftMembers(epoch, sets, Set.of(), ring.recoveryEpoch());
     }
 
     /**
@@ -56,18 +56,18 @@ final class GroupMembers {
      *
      * <p><b>Must</b>: the quorum stays large enough to intersect their elections, because the change may be cancelled.
      */
-    private static VoterSet relaxed(VoterSet present, VoterSet target) {
-        int voters = present.voters().size();
-        int metByElections = voters - QuorumNeeds.votes(voters, present.copies()) + 1;
-        int copies = Math.min(present.copies(), Math.max(target.copies(), metByElections));
-        return new VoterSet(present.voters(), copies, present.gone());
+    private static VoterSet relaxed(VoterSet current, VoterSet target) {
+        int voters = current.voters().size();
+        int metByElections = voters - QuorumNeeds.votes(voters, current.commitQuorum()) + 1;
+        int commitQuorum = Math.min(current.commitQuorum(), Math.max(target.commitQuorum(), metByElections));
+        return new VoterSet(current.voters(), commitQuorum, current.lost());
     }
 
-    /** @param copies the commit quorum; 0 for a majority */
-    private static VoterSet voters(List<Member> members, int copies) {
+    /** @param commitQuorum the commit quorum; 0 for a majority */
+    private static VoterSet voters(List<Member> members, int commitQuorum) {
         Set<String> gone = stores(members.stream().filter(Member::getDiskGone).toList());
         List<String> voters = members.stream().map(Member::getStoreId).toList();
-        return new VoterSet(voters, copies == 0 ? voters.size() / 2 + 1 : copies, gone);
+        return new VoterSet(voters, commitQuorum == 0 ? voters.size() / 2 + 1 : commitQuorum, gone);
     }
 
     private static Set<String> stores(List<Member> members) {

@@ -1,10 +1,10 @@
 package io.kvcluster.node.consensus;
 
-import io.kvcluster.node.peer.UnreadableException;
-import io.kvcluster.node.replica.GroupSide;
+import io.kvcluster.node.peer.MalformedMessageException;
+import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.Hlc;
-import io.kvcluster.raft.Members;
+import io.kvcluster.raft.RaftMembers;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ final class GroupRecovery {
         /** Whether this store belongs to the partition's group under the ring. */
         boolean takesPart(Ring ring, int partition);
 
-        void start(int partition, Members members, KeptGroup kept);
+        void start(int partition, RaftMembers members, PersistedGroup kept);
 
         /** Applies the current ring to a running group. */
         void refreshMembership(int partition);
@@ -42,16 +42,16 @@ final class GroupRecovery {
         /** Messages and operations that arrived during the read. */
         final List<Runnable> waiting = new ArrayList<>();
 
-        Predicate<RaftLog.Kept<HeldEntry>> wanted;
+        Predicate<RaftLog.Recovered<RaftEntry>> wanted;
 
-        Opening(Predicate<RaftLog.Kept<HeldEntry>> wanted) {
+        Opening(Predicate<RaftLog.Recovered<RaftEntry>> wanted) {
             this.wanted = wanted;
         }
     }
 
     private final Host host;
-    private final Groups.Setup setup;
-    private final GroupTies ties;
+    private final RaftGroups.Setup setup;
+    private final RaftContext context;
     private final LogSalvage salvage;
     private final Map<Integer, Opening> opening = new TreeMap<>();
 
@@ -61,11 +61,11 @@ final class GroupRecovery {
     /** Partitions that were damaged at startup. They may have lost every trace of their groups. */
     private final Set<Integer> damagedAtStart = new TreeSet<>();
 
-    GroupRecovery(Host host, Groups.Setup setup, GroupTies ties) {
+    GroupRecovery(Host host, RaftGroups.Setup setup, RaftContext context) {
         this.host = host;
         this.setup = setup;
-        this.ties = ties;
-        this.salvage = new LogSalvage(ties);
+        this.context = context;
+        this.salvage = new LogSalvage(context);
     }
 
     boolean isUnread(int partition) {
@@ -79,7 +79,7 @@ final class GroupRecovery {
     /** Called at startup. Starts the group only if it has persisted state or its log is damaged. */
     void openIfPersisted(int partition) {
         unread.add(partition);
-        open(partition, kept -> kept.state() != null || !kept.whole());
+        open(partition, persisted -> persisted.state() != null || !persisted.isIntact());
     }
 
     /**
@@ -106,7 +106,7 @@ final class GroupRecovery {
     }
 
     /** @param wanted decides from the persisted state whether to start the group */
-    private void open(int partition, Predicate<RaftLog.Kept<HeldEntry>> wanted) {
+    private void open(int partition, Predicate<RaftLog.Recovered<RaftEntry>> wanted) {
         if (host.isRunning(partition)) {
             return;
         }
@@ -117,17 +117,19 @@ final class GroupRecovery {
         }
         Opening started = new Opening(wanted);
         opening.put(partition, started);
-        ties.log().kept(partition, HeldEntry::summarize, kept -> {
+        context.log().load(partition, RaftEntry::summarize, persisted -> {
             Ring ring = setup.node().rings().get();
-            GroupSide copy = setup.replicas().get(partition).group();
-            if (ring == null || !host.takesPart(ring, partition) || copy.judge(ring.epoch()) != null) {
+            RaftStateMachine stateMachine = setup.replicas().get(partition).stateMachine();
+            if (ring == null || !host.takesPart(ring, partition) || stateMachine.checkEpoch(ring.epoch()) != null) {
                 damagedAtStart.remove(partition);
                 finish(partition);
-            } else if (started.wanted.test(kept)) {
-                recover(partition, kept, copy, ring);
+            } else if (started.wanted.test(persisted)) {
+                recover(partition, persisted, stateMachine, ring);
             } else {
                 // A replica that is still being copied is marked as damaged too, but has lost nothing.
-                if (unread.contains(partition) && copy.damaged() && !ring.copies(partition, ties.storeId())) {
+                if (unread.contains(partition)
+                        && stateMachine.damaged()
+                        && !ring.copies(partition, context.storeId())) {
                     damagedAtStart.add(partition);
                 }
                 finish(partition);
@@ -135,35 +137,35 @@ final class GroupRecovery {
         });
     }
 
-    private void recover(int partition, RaftLog.Kept<HeldEntry> found, GroupSide copy, Ring ring) {
-        Members members = GroupMembers.of(ring, partition);
-        boolean unknownLoss = damagedAtStart.remove(partition) || copy.damaged() || found.stateLost();
-        if (isNew(partition, found, copy, ring)) {
-            ties.log().forget(partition);
-            start(partition, members, KeptGroup.NOTHING);
+    private void recover(int partition, RaftLog.Recovered<RaftEntry> found, RaftStateMachine stateMachine, Ring ring) {
+        RaftMembers members = GroupMembers.of(ring, partition);
+        boolean unknownLoss = damagedAtStart.remove(partition) || stateMachine.damaged() || found.stateLost();
+        if (isNew(partition, found, stateMachine, ring)) {
+            context.log().discard(partition);
+            start(partition, members, PersistedGroup.EMPTY);
             return;
         }
-        KeptGroup kept = KeptGroup.NOTHING;
+        PersistedGroup persisted = PersistedGroup.EMPTY;
         try {
-            kept = KeptGroup.of(found);
-        } catch (UnreadableException bad) {
+            persisted = PersistedGroup.of(found);
+        } catch (MalformedMessageException bad) {
             LOG.error("Partition {}: the Raft state is unreadable: {}", partition, bad.getMessage());
             unknownLoss = true;
         }
-        if (!unknownLoss && found.whole()) {
-            start(partition, members, kept);
+        if (!unknownLoss && found.isIntact()) {
+            start(partition, members, persisted);
             return;
         }
         LOG.warn("Partition {}: this replica lost Raft data and is incomplete until a leader restores it", partition);
-        KeptGroup remaining = unknownLoss || found.state() == null
-                ? kept.withUnknownLoss(members.epoch(), ring.epoch(), Hlc.millis(copy.now()))
-                : kept.withDamagedEntries(found, ring.epoch());
-        Runnable replaceLog = () -> ties.log().write(partition, remaining.toWrite(), () -> {
+        PersistedGroup remaining = unknownLoss || found.state() == null
+                ? persisted.withUnknownLoss(members.epoch(), ring.epoch(), Hlc.millis(stateMachine.now()))
+                : persisted.withDamagedEntries(found, ring.epoch());
+        Runnable replaceLog = () -> context.log().write(partition, remaining.toWrite(), () -> {
             start(partition, members, remaining);
             host.refreshMembership(partition); // a ring may have arrived during the write
         });
-        if (members.sets().stream().allMatch(set -> set.voters().equals(List.of(ties.storeId())))) {
-            salvage.apply(partition, copy, found.first(), found.last(), replaceLog);
+        if (members.sets().stream().allMatch(set -> set.voters().equals(List.of(context.storeId())))) {
+            salvage.apply(partition, stateMachine, found.firstIndex(), found.lastIndex(), replaceLog);
         } else {
             replaceLog.run();
         }
@@ -173,12 +175,12 @@ final class GroupRecovery {
      * A joining store has made no Raft promises yet. Any persisted state belongs to an earlier membership or to a replica
      * that has since been dropped.
      */
-    private boolean isNew(int partition, RaftLog.Kept<HeldEntry> found, GroupSide copy, Ring ring) {
-        return ring.copies(partition, ties.storeId()) || KeptGroup.ring(found) < copy.copyBegun();
+    private boolean isNew(int partition, RaftLog.Recovered<RaftEntry> found, RaftStateMachine stateMachine, Ring ring) {
+        return ring.copies(partition, context.storeId()) || PersistedGroup.epochOf(found) < stateMachine.copyEpoch();
     }
 
-    private void start(int partition, Members members, KeptGroup kept) {
-        host.start(partition, members, kept);
+    private void start(int partition, RaftMembers members, PersistedGroup persisted) {
+        host.start(partition, members, persisted);
         finish(partition);
     }
 

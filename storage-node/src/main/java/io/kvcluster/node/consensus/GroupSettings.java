@@ -7,23 +7,29 @@ import java.util.Set;
 /**
  * Timeouts and memory limits of the Raft groups.
  *
- * @param fewBytes entry bytes that a group retains even if every replica has stored them. The value is small so that
+ * @param minRetainedBytes entry bytes that a group retains even if every replica has stored them. The value is small so that
  *     entries die young; otherwise all groups together would repeatedly fill the old generation
- * @param keptBytes entry bytes that a group retains for unreachable replicas
- * @param mostBytes entry bytes that a group retains for a reachable but lagging replica, which gets a state transfer
+ * @param retainedBytesForUnreachable entry bytes that a group retains for unreachable replicas
+ * @param maxRetainedBytes entry bytes that a group retains for a reachable but lagging replica, which gets a state transfer
  *     beyond that
  * @param memoryBytes the node's memory budget for the entries of all groups
  * @param broken rules that a test takes away
  */
 public record GroupSettings(
-        RaftConfig raft, int fewBytes, int keptBytes, int mostBytes, long memoryBytes, Set<GroupRule> broken) {
+        RaftConfig raft,
+        int minRetainedBytes,
+        int retainedBytesForUnreachable,
+        int maxRetainedBytes,
+        long memoryBytes,
+        Set<GroupRule> broken) {
     static final long TICK_MILLIS = 50;
 
     /**
      * Only the host compacts the log, once the records are stored. All followers notice a leader's exit at the same
      * moment, so the election stagger is wide enough to avoid a split vote, which would cost another half second.
      */
-    private static final RaftConfig RAFT = RaftConfig.DEFAULT.standing(3, 1).keeping(Integer.MAX_VALUE);
+    private static final RaftConfig RAFT =
+            RaftConfig.DEFAULT.withElectionSpread(3, 1).withRetainedEntries(Integer.MAX_VALUE);
 
     public static final GroupSettings DEFAULT =
             new GroupSettings(RAFT, 16 << 10, 256 << 10, 16 << 20, 40L << 20, Set.of());
@@ -37,28 +43,30 @@ public record GroupSettings(
     }
 
     /** The members that compaction may leave behind when a group retains this many bytes. */
-    Event.Lacking lacking(long bytes) {
-        if (bytes > mostBytes) {
-            return Event.Lacking.ANYBODY;
+    Event.LeftBehind leftBehindAt(long bytes) {
+        if (bytes > maxRetainedBytes) {
+            return Event.LeftBehind.ANY;
         }
-        return bytes > keptBytes ? Event.Lacking.THE_SILENT : Event.Lacking.NOBODY;
+        return bytes > retainedBytesForUnreachable ? Event.LeftBehind.UNRESPONSIVE : Event.LeftBehind.NONE;
     }
 
-    public GroupSettings keeping(int few, int bytes, int most) {
+    public GroupSettings withRetention(int few, int bytes, int most) {
         return new GroupSettings(raft, few, bytes, most, memoryBytes, broken);
     }
 
     public GroupSettings withMemory(long bytes) {
-        return new GroupSettings(raft, fewBytes, keptBytes, mostBytes, bytes, broken);
+        return new GroupSettings(raft, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, bytes, broken);
     }
 
     public GroupSettings withElectionTimeout(long millis) {
         RaftConfig timed = raft.withElectionTicks((int) Math.ceilDiv(millis, TICK_MILLIS));
-        return new GroupSettings(timed, fewBytes, keptBytes, mostBytes, memoryBytes, broken);
+        return new GroupSettings(
+                timed, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, memoryBytes, broken);
     }
 
     /** Without a rule: for tests. */
     public GroupSettings without(GroupRule rule) {
-        return new GroupSettings(raft, fewBytes, keptBytes, mostBytes, memoryBytes, Set.of(rule));
+        return new GroupSettings(
+                raft, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, memoryBytes, Set.of(rule));
     }
 }

@@ -2,8 +2,8 @@ package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.replica.GroupSide;
-import io.kvcluster.node.replica.Held;
+import io.kvcluster.node.replica.RaftStateMachine;
+import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
@@ -20,18 +20,18 @@ import java.util.Queue;
 final class LogSalvage {
     private static final long RETRY_NANOS = 50_000_000;
 
-    private record Request(int partition, GroupSide copy, long first, long last, Runnable done) {}
+    private record Request(int partition, RaftStateMachine copy, long first, long last, Runnable done) {}
 
-    private final GroupTies ties;
+    private final RaftContext context;
     /** The first request is in progress. */
     private final Queue<Request> requests = new ArrayDeque<>();
 
-    LogSalvage(GroupTies ties) {
-        this.ties = ties;
+    LogSalvage(RaftContext context) {
+        this.context = context;
     }
 
     /** @param done runs when the records of the intact entries from {@code first} to {@code last} are durable */
-    void apply(int partition, GroupSide copy, long first, long last, Runnable done) {
+    void apply(int partition, RaftStateMachine copy, long first, long last, Runnable done) {
         Request request = new Request(partition, copy, first, last, done);
         requests.add(request);
         if (requests.size() == 1) {
@@ -41,19 +41,19 @@ final class LogSalvage {
 
     private void read(Request request, long index) {
         if (index <= request.last()) {
-            ties.loader().load(request.partition(), index, 1, () -> true, found -> write(request, index, found));
+            context.loader().load(request.partition(), index, 1, () -> true, found -> write(request, index, found));
             return;
         }
         requests.remove();
         Request next = requests.peek();
         if (next != null) {
-            ties.loop().after(0, () -> read(next, next.first()));
+            context.loop().schedule(0, () -> read(next, next.first()));
         }
         request.done().run();
     }
 
     private void write(Request request, long index, List<byte[]> found) {
-        HeldEntry entry = found.isEmpty() ? null : HeldEntry.decodeOrNull(found.getFirst());
+        RaftEntry entry = found.isEmpty() ? null : RaftEntry.decodeOrNull(found.getFirst());
         if (entry == null
                 || entry.key == null
                 || entry.record == null
@@ -62,7 +62,7 @@ final class LogSalvage {
             read(request, index + 1);
             return;
         }
-        request.copy().apply(entry.key, entry.record, entry.encoded(), new WriteListener() {
+        request.copy().store(entry.key, entry.record, entry.encoded(), new WriteListener() {
             @Override
             public void durable() {
                 read(request, index + 1);
@@ -70,14 +70,14 @@ final class LogSalvage {
 
             @Override
             public void refused(Refusal why) {
-                ties.loop().after(RETRY_NANOS, () -> read(request, index));
+                context.loop().schedule(RETRY_NANOS, () -> read(request, index));
             }
         });
     }
 
     /** Also true for a key that the group released and a quorum has written since. */
-    private static boolean isSuperseded(GroupSide copy, Key key, KeyRecord record) {
-        Held held = copy.known(key);
+    private static boolean isSuperseded(RaftStateMachine copy, Key key, KeyRecord record) {
+        RecordView held = copy.lookup(key);
         RecordMeta stored = held == null ? null : held.meta();
         return stored != null && stored.greatestHlc() > record.meta().greatestHlc();
     }

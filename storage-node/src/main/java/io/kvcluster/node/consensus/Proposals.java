@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /** This replica's undecided proposals. Confined to the partition's loop. */
 final class Proposals {
-    private record Proposed(HeldEntry entry, Proposal proposal) {}
+    private record Proposed(RaftEntry entry, Proposal proposal) {}
 
     private final Loop loop;
     private final Map<Long, Proposed> waiting = new TreeMap<>();
@@ -20,7 +20,7 @@ final class Proposals {
         return waiting.isEmpty();
     }
 
-    void add(long index, HeldEntry entry, Proposal proposal) {
+    void add(long index, RaftEntry entry, Proposal proposal) {
         waiting.put(index, new Proposed(entry, proposal));
     }
 
@@ -39,7 +39,7 @@ final class Proposals {
     }
 
     /** The index and term identify an entry, even if this replica truncated it and received it again. */
-    void decided(long index, HeldEntry committed) {
+    void decided(long index, RaftEntry committed) {
         Proposed own = waiting.remove(index);
         if (own == null) {
             return;

@@ -5,7 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.kvcluster.proto.raft.GroupPlace;
 import io.kvcluster.proto.raft.GroupTerm;
-import io.kvcluster.raft.Place;
+import io.kvcluster.raft.LogPosition;
 import io.kvcluster.raft.Term;
 import java.io.IOException;
 
@@ -34,11 +34,11 @@ final class ProtoFields {
     }
 
     static int size(Term term) {
-        return size(GroupTerm.RING_FIELD_NUMBER, term.ring()) + size(GroupTerm.ELECTION_FIELD_NUMBER, term.election());
+        return size(GroupTerm.RING_FIELD_NUMBER, term.epoch()) + size(GroupTerm.ELECTION_FIELD_NUMBER, term.election());
     }
 
-    static int size(Place place) {
-        return size(GroupPlace.INDEX_FIELD_NUMBER, place.index()) + framed(size(place.term()));
+    static int size(LogPosition position) {
+        return size(GroupPlace.INDEX_FIELD_NUMBER, position.index()) + framed(size(position.term()));
     }
 
     /** The size including a one-byte tag and the length prefix. */
@@ -61,14 +61,14 @@ final class ProtoFields {
 
     static void write(CodedOutputStream out, int field, Term term) throws IOException {
         begin(out, field, size(term));
-        write(out, GroupTerm.RING_FIELD_NUMBER, term.ring());
+        write(out, GroupTerm.RING_FIELD_NUMBER, term.epoch());
         write(out, GroupTerm.ELECTION_FIELD_NUMBER, term.election());
     }
 
-    static void write(CodedOutputStream out, int field, Place place) throws IOException {
-        begin(out, field, size(place));
-        write(out, GroupPlace.INDEX_FIELD_NUMBER, place.index());
-        write(out, GroupPlace.TERM_FIELD_NUMBER, place.term());
+    static void write(CodedOutputStream out, int field, LogPosition position) throws IOException {
+        begin(out, field, size(position));
+        write(out, GroupPlace.INDEX_FIELD_NUMBER, position.index());
+        write(out, GroupPlace.TERM_FIELD_NUMBER, position.term());
     }
 
     // --- decoding
@@ -89,7 +89,7 @@ final class ProtoFields {
         return new Term(ring, election);
     }
 
-    static Place place(CodedInputStream in) throws IOException {
+    static LogPosition position(CodedInputStream in) throws IOException {
         int outer = in.pushLimit(in.readRawVarint32());
         long index = 0;
         Term term = Term.NONE;
@@ -103,6 +103,6 @@ final class ProtoFields {
             }
         }
         in.popLimit(outer);
-        return new Place(index, term);
+        return new LogPosition(index, term);
     }
 }

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Advances {@link KeptGroup#released()}: the index up to which every entry that releases a key is stored. Releases that
+ * Advances {@link PersistedGroup#released()}: the index up to which every entry that releases a key is stored. Releases that
  * are stored while one write of the marker is in flight share the next write. Confined to the partition's loop.
  */
 final class ReleaseMarker {
@@ -15,11 +15,11 @@ final class ReleaseMarker {
         void write(long released, Runnable durable);
     }
 
-    private final HeldEntries entries;
+    private final RaftEntryCache entries;
     private final Writer writer;
-    private final Consumer<HeldEntry> marked;
+    private final Consumer<RaftEntry> marked;
     /** Releases whose records are stored, by index. */
-    private final TreeMap<Long, HeldEntry> waiting = new TreeMap<>();
+    private final TreeMap<Long, RaftEntry> waiting = new TreeMap<>();
 
     private long released;
     /** No release up to this index is still waiting to be stored. */
@@ -28,7 +28,7 @@ final class ReleaseMarker {
     private boolean writing;
 
     /** @param marked receives each release once the durable marker covers it */
-    ReleaseMarker(HeldEntries entries, long released, Writer writer, Consumer<HeldEntry> marked) {
+    ReleaseMarker(RaftEntryCache entries, long released, Writer writer, Consumer<RaftEntry> marked) {
         this.entries = entries;
         this.released = released;
         this.checked = released;
@@ -37,7 +37,7 @@ final class ReleaseMarker {
     }
 
     /** The record of a release is durable. */
-    void stored(HeldEntry entry, long applied) {
+    void stored(RaftEntry entry, long applied) {
         if (entry.index <= released) {
             marked.accept(entry);
         } else {
@@ -65,8 +65,8 @@ final class ReleaseMarker {
 
     private void written(long upTo) {
         released = Math.max(released, upTo);
-        Map<Long, HeldEntry> covered = waiting.headMap(upTo, true);
-        List<HeldEntry> done = List.copyOf(covered.values());
+        Map<Long, RaftEntry> covered = waiting.headMap(upTo, true);
+        List<RaftEntry> done = List.copyOf(covered.values());
         covered.clear();
         writing = false;
         done.forEach(marked);

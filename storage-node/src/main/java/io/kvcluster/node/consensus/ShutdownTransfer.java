@@ -14,7 +14,7 @@ final class ShutdownTransfer {
     private static final int RETRY_TICKS = 5;
 
     private final Clock clock;
-    private final Supplier<Stream<Group>> groups;
+    private final Supplier<Stream<RaftReplica>> groups;
 
     /** Null unless a shutdown is in progress. */
     private @Nullable Runnable done;
@@ -22,7 +22,7 @@ final class ShutdownTransfer {
     private long deadlineNanos;
     private boolean requestSinceLastTick;
 
-    ShutdownTransfer(Clock clock, Supplier<Stream<Group>> groups) {
+    ShutdownTransfer(Clock clock, Supplier<Stream<RaftReplica>> groups) {
         this.clock = clock;
         this.groups = groups;
     }
@@ -31,7 +31,7 @@ final class ShutdownTransfer {
     void start(Runnable whenDone) {
         done = whenDone;
         deadlineNanos = clock.nanos() + TIMEOUT_NANOS;
-        groups.get().forEach(Group::transfer);
+        groups.get().forEach(RaftReplica::transferLeadership);
     }
 
     /** A client operation was routed to this node, so some coordinator still considers it the leader. */
@@ -44,13 +44,13 @@ final class ShutdownTransfer {
         if (waiting == null) {
             return;
         }
-        boolean busy = requestSinceLastTick || groups.get().anyMatch(Group::isBusy);
+        boolean busy = requestSinceLastTick || groups.get().anyMatch(RaftReplica::isBusy);
         requestSinceLastTick = false;
         if (!busy || clock.nanos() >= deadlineNanos) {
             done = null;
             waiting.run();
         } else if (ticks % RETRY_TICKS == 0) {
-            groups.get().forEach(Group::transfer);
+            groups.get().forEach(RaftReplica::transferLeadership);
         }
     }
 }

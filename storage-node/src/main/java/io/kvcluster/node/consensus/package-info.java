@@ -1,12 +1,12 @@
 /**
  * Hosts one Raft group per partition, on the partition's core loop (ADR 27).
  * <ul>
- * <li>{@link io.kvcluster.node.consensus.Groups} is the entry point, and {@link io.kvcluster.node.consensus.LoopGroups}
+ * <li>{@link io.kvcluster.node.consensus.RaftGroups} is the entry point, and {@link io.kvcluster.node.consensus.LoopRaftGroups}
  * holds the groups of one loop.
- * <li>{@link io.kvcluster.node.consensus.Group} is one replica of one group. It drives the state machine of module
+ * <li>{@link io.kvcluster.node.consensus.RaftReplica} is one replica of one group. It drives the state machine of module
  * {@code raft} and executes its effects on the log, the peer connections and the partition's records.
- * <li>{@link io.kvcluster.node.consensus.LeaderOperations} serves reads and writes on the leader.
- * <li>{@link io.kvcluster.node.consensus.TakeOver} moves a key from leaderless quorums to the group before its first
+ * <li>{@link io.kvcluster.node.consensus.LeaderExecutor} serves reads and writes on the leader.
+ * <li>{@link io.kvcluster.node.consensus.KeyPromotion} moves a key from leaderless quorums to the group before its first
  * strong write.
  * </ul>
  *

@@ -12,15 +12,15 @@ interface Contexts {
     byte[] token(Key key, KeyRecord record);
 
     /** @param nowMillis the HLC time; versions that have expired by then count as deleted */
-    Outcome read(Key key, @Nullable KeyRecord record, long nowMillis, Outcome.Service service);
+    Outcome read(Key key, @Nullable KeyRecord record, long nowMillis, Outcome.ServingInfo service);
 
-    sealed interface Given {
-        /** @param unvouched the context entries of stores that are not in the ring */
-        record Valid(Context context, Context unvouched) implements Given {}
+    sealed interface Parsed {
+        /** @param nonMembers the context entries of stores that are not in the ring */
+        record Valid(Context context, Context nonMembers) implements Parsed {}
 
-        record Invalid(String why) implements Given {}
+        record Invalid(String why) implements Parsed {}
     }
 
     /** Decodes a client's token. An empty token is an empty context. */
-    Given given(Key key, byte[] token);
+    Parsed parse(Key key, byte[] token);
 }

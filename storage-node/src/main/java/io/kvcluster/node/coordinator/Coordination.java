@@ -54,7 +54,7 @@ public final class Coordination {
 
     /** @param rule what levels mean; tests take parts of it away */
     Coordination(Setup setup, OperationEvents events, Quorum.Rule rule) {
-        Replication.Node node = new Replication.Node(
+        ReplicaSet.NodeServices node = new ReplicaSet.NodeServices(
                 setup.nodeName(),
                 setup.node().storeId(),
                 setup.node().clock(),
@@ -66,7 +66,7 @@ public final class Coordination {
                 setup.settings(),
                 rule,
                 setup.missed(),
-                new RingInUse(setup.node().rings()));
+                new CurrentRing(setup.node().rings()));
         ListingBarrier barrier = new ListingBarrier(setup);
         PartitionListing listing = new PartitionListing(node, setup, barrier);
         this.coordinator = new Coordinator(
@@ -104,8 +104,8 @@ public final class Coordination {
 
     /** Registers the handlers for replica requests and forwarded operations. */
     public void serve(RequestTable table) {
-        requests.fill(table);
-        localKeys.fill(table);
+        requests.register(table);
+        localKeys.register(table);
     }
 
     /** Starts accepting commands. Thread-safe. */

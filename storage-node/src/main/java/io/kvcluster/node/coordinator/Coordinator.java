@@ -41,11 +41,11 @@ public final class Coordinator implements CommandHandler, KeyLister {
         }
     }
 
-    final Replication.Node node;
+    final ReplicaSet.NodeServices node;
     private final Supplier<@Nullable Ring> rings;
     private final Protocol quorums;
     private final Protocol strong;
-    private final Protocol led;
+    private final Protocol singleLeader;
     private final PartitionListing listing;
     private final List<PartitionReplica> replicas;
     private final List<Lane> lanes;
@@ -57,7 +57,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
      * @param loops partition p belongs to loop p mod size
      */
     Coordinator(
-            Replication.Node node,
+            ReplicaSet.NodeServices node,
             Supplier<@Nullable Ring> rings,
             Supplier<ConflictPolicy> policies,
             List<PartitionReplica> replicas,
@@ -71,7 +71,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
         this.lanes = loops.stream().map(Lane::new).toList();
         this.quorums = new QuorumProtocol(node, policies, this.replicas);
         this.strong = new StrongProtocol(node, groups, this.replicas, quorums);
-        this.led = new SingleLeaderProtocol(node, groups, quorums);
+        this.singleLeader = new SingleLeaderProtocol(node, groups, quorums);
     }
 
     /**
@@ -80,7 +80,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
      */
     Protocol protocol(Execution execution, Ring ring) {
         if (ring.isWrittenByLeader(execution.partition())) {
-            return led;
+            return singleLeader;
         }
         return switch (execution.level()) {
             case LOCAL, ONE, EVENTUAL, QUORUM, ALL -> execution.isOwned() ? strong : quorums;
@@ -105,7 +105,7 @@ public final class Coordinator implements CommandHandler, KeyLister {
             done.accept(notServing());
             return;
         }
-        String outOfStep = node.peers().outOfStep();
+        String outOfStep = node.peers().clockSkewReason();
         if (outOfStep == null) {
             execute(command, ring, done);
         } else {
@@ -143,19 +143,19 @@ public final class Coordinator implements CommandHandler, KeyLister {
     }
 
     @Override
-    public void list(Question question, Consumer<Answer> done) {
+    public void list(Query question, Consumer<Result> done) {
         Ring ring = rings.get();
         if (closed != null || ring == null) {
-            done.accept(new Answer.Refused(notServing()));
+            done.accept(new Result.Refused(notServing()));
         } else if (question.partition() >= replicas.size()) {
-            done.accept(new Answer.Refused(new Outcome.NotApplied(
+            done.accept(new Result.Refused(new Outcome.NotApplied(
                     Reason.INVALID_PARAMETER,
                     false,
                     "partition is " + question.partition() + ", but must be 0.." + (replicas.size() - 1))));
         } else if (!lanes.get(question.partition() % lanes.size())
                 .loop
                 .offer(() -> listing.list(question, ring, done))) {
-            done.accept(new Answer.Refused(overloaded()));
+            done.accept(new Result.Refused(overloaded()));
         }
     }
 

@@ -97,7 +97,7 @@ final class Execution implements Runnable {
         }
         startedNanos = coordinator.node.clock().nanos();
         if (deadlineNanos() - startedNanos <= 0) {
-            end(new Outcome.NotApplied(Reason.TIMEOUT, true, "the deadline expired before the operation started"));
+            complete(new Outcome.NotApplied(Reason.TIMEOUT, true, "the deadline expired before the operation started"));
         } else {
             serve(coordinator.node.rings().current());
         }
@@ -113,18 +113,18 @@ final class Execution implements Runnable {
     }
 
     /** Restarts the command on the Raft leader, because a replica reported that the key is fenced or Raft-owned. */
-    void serveByGroup(Ring ring) {
+    void restartOnLeader(Ring ring) {
         owned = true;
         serve(ring);
     }
 
     /** Reads the key from the Raft leader without completing this command. */
-    void askLeader(Consumer<Outcome> then) {
-        Command.Get look = new Command.Get(command.key(), command.request());
-        Execution asks = new Execution(coordinator, lane, look, level, partition, OperationTrace.NONE, then);
-        asks.owned = true;
-        asks.internal = true;
-        asks.run();
+    void readFromLeader(Consumer<Outcome> then) {
+        Command.Get get = new Command.Get(command.key(), command.request());
+        Execution lookup = new Execution(coordinator, lane, get, level, partition, OperationTrace.NONE, then);
+        lookup.owned = true;
+        lookup.internal = true;
+        lookup.run();
     }
 
     /** Starts or restarts the command with the protocol that applies under this ring. */
@@ -133,9 +133,9 @@ final class Execution implements Runnable {
     }
 
     /** Call exactly once. */
-    void end(Outcome outcome) {
+    void complete(Outcome outcome) {
         lane.leave();
-        Replication.Node node = coordinator.node;
+        ReplicaSet.NodeServices node = coordinator.node;
         // Only the node that received an operation from the client counts it.
         if (!internal && !command.request().forwarded()) {
             node.events().finished(level, kind(), outcome, node.clock().nanos() - startedNanos);

@@ -4,9 +4,9 @@ import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.peer.AnswerListener;
 import io.kvcluster.node.peer.PeerFailure;
-import io.kvcluster.node.wire.Forwards;
+import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.wire.ForwardCodec;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class Forward {
     private final Execution execution;
     private final Ring ring;
-    private final Replication.Node node;
+    private final ReplicaSet.NodeServices node;
     private final List<Member> replicas;
     private int next;
     /** The last refusal. A replica that refuses has not applied the command. */
     private @Nullable PeerFailure refusal;
 
-    Forward(Execution execution, Ring ring, Replication.Node node) {
+    Forward(Execution execution, Ring ring, ReplicaSet.NodeServices node) {
         this.execution = execution;
         this.ring = ring;
         this.node = node;
@@ -41,13 +41,13 @@ final class Forward {
 
     void start() {
         if (next < replicas.size()) {
-            ask(replicas.get(next++));
+            sendTo(replicas.get(next++));
         } else {
-            execution.end(nobody());
+            execution.complete(noReplicaAvailable());
         }
     }
 
-    private Outcome nobody() {
+    private Outcome noReplicaAvailable() {
         String all = "none of the " + replicas.size() + " replicas of the key ";
         return refusal == null
                 ? new Outcome.NotApplied(Reason.NOT_ENOUGH_REPLICAS, true, all + "can be reached")
@@ -57,21 +57,27 @@ final class Forward {
                         all + "can serve the operation now; the last one refused with " + refusal);
     }
 
-    private void ask(Member to) {
-        execution.trace().asked(to.getName(), OperationTrace.Step.FORWARD);
+    private void sendTo(Member to) {
+        execution.trace().requested(to.getName(), OperationTrace.Step.FORWARD);
         PeerMessage.Builder message =
-                Replication.message(ring, execution.trace()).setForwardRequest(Forwards.encode(command()));
-        node.peers().ask(to.getStoreId(), message, execution.loop(), execution.deadlineNanos(), new AnswerListener() {
-            @Override
-            public void answered(PeerMessage answer) {
-                execution.end(atRequestedLevel(Forwards.decode(answer.getForwardAnswer())));
-            }
+                ReplicaSet.message(ring, execution.trace()).setForwardRequest(ForwardCodec.encode(command()));
+        node.peers()
+                .sendRequest(
+                        to.getStoreId(),
+                        message,
+                        execution.loop(),
+                        execution.deadlineNanos(),
+                        new PeerResponseListener() {
+                            @Override
+                            public void onResponse(PeerMessage answer) {
+                                execution.complete(atRequestedLevel(ForwardCodec.decode(answer.getForwardAnswer())));
+                            }
 
-            @Override
-            public void failed(PeerFailure why) {
-                ended(to, why);
-            }
-        });
+                            @Override
+                            public void onFailure(PeerFailure why) {
+                                handleFailure(to, why);
+                            }
+                        });
     }
 
     /**
@@ -80,23 +86,23 @@ final class Forward {
      */
     private Command command() {
         if (execution.command() instanceof Command.Get get && execution.level() == ConsistencyLevel.STRONG) {
-            return new Command.Get(get.key(), get.request().at(ConsistencyLevel.QUORUM));
+            return new Command.Get(get.key(), get.request().withLevel(ConsistencyLevel.QUORUM));
         }
         return execution.command();
     }
 
     private Outcome atRequestedLevel(Outcome outcome) {
         if (outcome instanceof Outcome.Read read && execution.level() == ConsistencyLevel.STRONG) {
-            Outcome.Service by = read.service();
+            Outcome.ServingInfo by = read.servedBy();
             return new Outcome.Read(
                     read.siblings(),
                     read.contextToken(),
-                    new Outcome.Service(by.node(), execution.level(), by.replicas(), by.ringEpoch()));
+                    new Outcome.ServingInfo(by.node(), execution.level(), by.replicas(), by.ringEpoch()));
         }
         return outcome;
     }
 
-    private void ended(Member to, PeerFailure why) {
+    private void handleFailure(Member to, PeerFailure why) {
         boolean read = execution.command() instanceof Command.Get;
         switch (why) {
             case NOT_SENT -> start();
@@ -104,18 +110,18 @@ final class Forward {
                 if (read) {
                     start();
                 } else {
-                    execution.end(new Outcome.Unknown(
+                    execution.complete(new Outcome.Unknown(
                             Reason.PEER_LOST,
                             "lost the connection to coordinator " + to.getName()
                                     + "; the write may have been applied"));
                 }
             }
             case TIMEOUT ->
-                execution.end(new Outcome.Unknown(
+                execution.complete(new Outcome.Unknown(
                         Reason.TIMEOUT,
                         "coordinator " + to.getName() + " did not respond before the deadline"
                                 + (read ? "" : "; the write may have been applied")));
-            case WRONG_EPOCH, NOT_A_REPLICA -> underNewerRing();
+            case WRONG_EPOCH, NOT_A_REPLICA -> retryWithNewerRing();
             default -> {
                 refusal = why;
                 start();
@@ -124,15 +130,15 @@ final class Forward {
     }
 
     /** The replicas have changed, and this node may now be one of them. */
-    private void underNewerRing() {
+    private void retryWithNewerRing() {
         if (node.clock().nanos() < execution.deadlineNanos()) {
             execution
                     .loop()
-                    .after(
-                            node.settings().retryAfter(),
+                    .schedule(
+                            node.settings().retryAfterNanos(),
                             () -> execution.serve(node.rings().current()));
         } else {
-            execution.end(new Outcome.NotApplied(
+            execution.complete(new Outcome.NotApplied(
                     Reason.WRONG_EPOCH, true, "the replicas of the key kept changing until the deadline"));
         }
     }

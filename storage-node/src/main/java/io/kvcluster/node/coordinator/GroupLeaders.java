@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The Raft groups as coordinators use them. Calls and callbacks run on the partition's loop. */
 public interface GroupLeaders {
     /** Returns the reason why groups cannot start, such as an older or unreachable member, or null if they can. */
-    @Nullable String missing();
+    @Nullable String obstacle();
 
     /** The store ID of the partition's leader; null if it is unknown. */
     @Nullable String leader(int partition);
@@ -24,16 +24,16 @@ public interface GroupLeaders {
      *
      * @param then receives false on a timeout
      */
-    void whenShown(int partition, Consumer<Boolean> then);
+    void whenLogIsStored(int partition, Consumer<Boolean> then);
 
     /** Reports whether this node leads the group, confirmed after the call, and its index includes every committed entry. */
     void confirmLeadership(int partition, Consumer<Boolean> then);
 
     /** A linearizable read. Only the leader serves it. */
-    void read(int partition, Key key, Answer answer);
+    void read(int partition, Key key, Callback callback);
 
     /** Only the leader serves it. */
-    void write(int partition, Write write, Answer answer);
+    void write(int partition, Write write, Callback callback);
 
     /** @param value null for a delete */
     record Write(
@@ -45,7 +45,7 @@ public interface GroupLeaders {
     /**
      * Receives one outcome, unless it is abandoned first. After a leader change, the outcome of a write may take long.
      */
-    interface Answer {
+    interface Callback {
         /** The deadline has passed. A write that has not been proposed yet never will be. */
         boolean isAbandoned();
 
@@ -69,14 +69,14 @@ public interface GroupLeaders {
         void mismatch(long version);
 
         /** The operation had no effect and never will. */
-        void refused(Unserved why);
+        void refused(LeaderRefusal why);
 
         /** This node left the group and cannot determine the outcome of the write. */
         void unknown();
     }
 
     /** The reason for a refusal. */
-    enum Unserved {
+    enum LeaderRefusal {
         /** Another replica leads the group, or none does. */
         NOT_THE_LEADER,
         /** The group has no leader, and too few voters are reachable to elect one. */
@@ -96,7 +96,7 @@ public interface GroupLeaders {
     /** For a node without Raft groups. */
     GroupLeaders NONE = new GroupLeaders() {
         @Override
-        public String missing() {
+        public String obstacle() {
             return "this node has no Raft groups";
         }
 
@@ -111,7 +111,7 @@ public interface GroupLeaders {
         }
 
         @Override
-        public void whenShown(int partition, Consumer<Boolean> then) {
+        public void whenLogIsStored(int partition, Consumer<Boolean> then) {
             then.accept(true);
         }
 
@@ -121,13 +121,13 @@ public interface GroupLeaders {
         }
 
         @Override
-        public void read(int partition, Key key, Answer answer) {
-            answer.refused(Unserved.NOT_THE_LEADER);
+        public void read(int partition, Key key, Callback answer) {
+            answer.refused(LeaderRefusal.NOT_THE_LEADER);
         }
 
         @Override
-        public void write(int partition, Write write, Answer answer) {
-            answer.refused(Unserved.NOT_THE_LEADER);
+        public void write(int partition, Write write, Callback answer) {
+            answer.refused(LeaderRefusal.NOT_THE_LEADER);
         }
     };
 }

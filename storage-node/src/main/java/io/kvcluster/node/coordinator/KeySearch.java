@@ -7,8 +7,8 @@ import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.peer.AnswerListener;
 import io.kvcluster.node.peer.PeerFailure;
+import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
@@ -61,7 +61,7 @@ final class KeySearch implements KeyFinder {
     }
 
     @Override
-    public void find(Question question, Consumer<Answer> done) {
+    public void find(Query question, Consumer<Result> done) {
         Ring ring = rings.get();
         if (ring == null) {
             done.accept(refused(Reason.NO_RING, "node " + name + " has no ring yet"));
@@ -72,18 +72,18 @@ final class KeySearch implements KeyFinder {
         }
     }
 
-    private static Answer refused(Reason reason, String message) {
-        return new Answer.Refused(new Outcome.NotApplied(reason, true, message));
+    private static Result refused(Reason reason, String message) {
+        return new Result.Refused(new Outcome.NotApplied(reason, true, message));
     }
 
     /** The search for one page. Confined to the loop. */
     private final class Search {
-        private final Question question;
+        private final Query question;
         private final Ring ring;
-        private final Consumer<Answer> done;
+        private final Consumer<Result> done;
         private final List<ListingQuorum> quorums = new ArrayList<>();
         private final Map<Key, FoundKey> found = new TreeMap<>();
-        private final List<String> silent = new ArrayList<>();
+        private final List<String> unresponsive = new ArrayList<>();
         private int uncovered;
         private int waiting;
         private @Nullable Key frontier;
@@ -91,7 +91,7 @@ final class KeySearch implements KeyFinder {
         /** Some node has another ring, so a retry may succeed. */
         private boolean ringsDiffer;
 
-        Search(Question question, Ring ring, Consumer<Answer> done) {
+        Search(Query question, Ring ring, Consumer<Result> done) {
             this.question = question;
             this.ring = ring;
             this.done = done;
@@ -125,15 +125,15 @@ final class KeySearch implements KeyFinder {
         private void ask(Member member, KeysQuestion asked) {
             PeerMessage.Builder message =
                     PeerMessage.newBuilder().setEpoch(ring.epoch()).setKeysQuestion(asked);
-            peers.ask(member.getStoreId(), message, loop, question.deadlineNanos(), new AnswerListener() {
+            peers.sendRequest(member.getStoreId(), message, loop, question.deadlineNanos(), new PeerResponseListener() {
                 @Override
-                public void answered(PeerMessage answer) {
+                public void onResponse(PeerMessage answer) {
                     ringsDiffer |= answer.getEpoch() != ring.epoch();
                     Search.this.answered(member, answer.getKeysAnswer());
                 }
 
                 @Override
-                public void failed(PeerFailure why) {
+                public void onFailure(PeerFailure why) {
                     Search.this.answered(member, KeysAnswer.getDefaultInstance());
                 }
             });
@@ -145,7 +145,7 @@ final class KeySearch implements KeyFinder {
                 return;
             }
             if (answer.getPartitionsCount() == 0) {
-                silent.add(member.getName());
+                unresponsive.add(member.getName());
             } else {
                 count(member, answer);
             }
@@ -155,13 +155,15 @@ final class KeySearch implements KeyFinder {
             } else if (--waiting == 0) {
                 ended = true;
                 if (ringsDiffer && clock.nanos() + RING_POLL_NANOS < question.deadlineNanos()) {
-                    loop.after(RING_POLL_NANOS, () -> find(question, done));
+                    loop.schedule(RING_POLL_NANOS, () -> find(question, done));
                     return;
                 }
                 done.accept(refused(
                         Reason.NOT_ENOUGH_REPLICAS,
                         "too few replicas of " + uncovered + " partitions could list their keys"
-                                + (silent.isEmpty() ? "" : "; no response from " + String.join(", ", silent))));
+                                + (unresponsive.isEmpty()
+                                        ? ""
+                                        : "; no response from " + String.join(", ", unresponsive))));
             }
         }
 
@@ -177,7 +179,7 @@ final class KeySearch implements KeyFinder {
                 }
             }
             for (FoundKey key : answer.getKeysList()) {
-                found.merge(Key.of(key.getKey().toByteArray()), key, this::better);
+                found.merge(Key.of(key.getKey().toByteArray()), key, this::merge);
             }
             if (!answer.getLast() && answer.getKeysCount() > 0) {
                 Key end = Key.of(
@@ -186,7 +188,7 @@ final class KeySearch implements KeyFinder {
             }
         }
 
-        private FoundKey better(FoundKey one, FoundKey other) {
+        private FoundKey merge(FoundKey one, FoundKey other) {
             FoundKey greater = compare(one.getGreatest(), other.getGreatest()) >= 0 ? one : other;
             // With siblings, a delete on one replica may be concurrent with a value on another.
             boolean both = !policies.get().equals(ConflictPolicy.LAST_WRITER_WINS)
@@ -202,7 +204,7 @@ final class KeySearch implements KeyFinder {
         }
 
         /** Merges the responses up to the end of the shortest one. */
-        private Answer page() {
+        private Result page() {
             List<Key> keys = new ArrayList<>();
             long bytes = 0;
             Key end = null;
@@ -214,13 +216,13 @@ final class KeySearch implements KeyFinder {
                 if (entry.getValue().getLive()) {
                     bytes += key.bytes().length;
                     if (keys.size() == question.limit() || (bytes > Limits.KEYS_PER_PAGE_BYTES && !keys.isEmpty())) {
-                        return new Answer.Page(keys, Optional.ofNullable(end), ring.epoch());
+                        return new Result.Page(keys, Optional.ofNullable(end), ring.epoch());
                     }
                     keys.add(key);
                 }
                 end = key;
             }
-            return new Answer.Page(keys, Optional.ofNullable(frontier), ring.epoch());
+            return new Result.Page(keys, Optional.ofNullable(frontier), ring.epoch());
         }
     }
 }

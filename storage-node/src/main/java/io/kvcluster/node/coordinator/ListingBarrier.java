@@ -44,6 +44,6 @@ final class ListingBarrier {
     }
 
     private void awaitOwnLog(int partition, Consumer<Includes> then) {
-        groups.whenShown(partition, shown -> then.accept(shown ? Includes.OWN_LOG : Includes.UNKNOWN));
+        groups.whenLogIsStored(partition, shown -> then.accept(shown ? Includes.OWN_LOG : Includes.UNKNOWN));
     }
 }

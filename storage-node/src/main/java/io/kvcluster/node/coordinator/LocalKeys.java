@@ -46,13 +46,13 @@ final class LocalKeys {
         this.rings = rings;
     }
 
-    void fill(RequestTable table) {
-        table.onNode(
+    void register(RequestTable table) {
+        table.registerNodeService(
                 BodyCase.KEYS_QUESTION,
                 request -> find(
                         request.message().getKeysQuestion(),
                         request.epoch(),
-                        answer -> request.answer(
+                        answer -> request.respond(
                                 PeerMessage.newBuilder().setEpoch(epoch()).setKeysAnswer(answer))));
     }
 
@@ -71,9 +71,9 @@ final class LocalKeys {
             done.accept(KeysAnswer.getDefaultInstance());
             return;
         }
-        List<Part> parts = new ArrayList<>();
+        List<LoopScan> parts = new ArrayList<>();
         for (int loop = 0; loop < loops.size(); loop++) {
-            parts.add(new Part(loop, question, epoch));
+            parts.add(new LoopScan(loop, question, epoch));
         }
         AtomicInteger working = new AtomicInteger(parts.size());
         Runnable ended = () -> {
@@ -88,11 +88,11 @@ final class LocalKeys {
         return Math.clamp(Integer.toUnsignedLong(question.getLimit()), 1, Limits.KEYS_PER_PAGE);
     }
 
-    private static KeysAnswer joined(List<Part> parts, int limit) {
+    private static KeysAnswer joined(List<LoopScan> parts, int limit) {
         TreeMap<Key, FoundKeys.Found> all = new TreeMap<>();
         KeysAnswer.Builder answer = KeysAnswer.newBuilder();
         boolean last = true;
-        for (Part part : parts) {
+        for (LoopScan part : parts) {
             all.putAll(part.found);
             answer.addAllPartitions(part.covered).addAllLedPartitions(part.led);
             last &= !part.more;
@@ -135,7 +135,7 @@ final class LocalKeys {
     }
 
     /** The scan of one loop's partitions. Confined to that loop until it ends. */
-    private final class Part {
+    private final class LoopScan {
         private final Loop loop;
         private final byte[] prefix;
         private final Optional<Key> from;
@@ -147,7 +147,7 @@ final class LocalKeys {
         private boolean more;
         private int partition;
 
-        Part(int loop, KeysQuestion question, long epoch) {
+        LoopScan(int loop, KeysQuestion question, long epoch) {
             this.loop = loops.get(loop);
             this.partition = loop;
             this.prefix = question.getPrefix().toByteArray();
@@ -164,7 +164,7 @@ final class LocalKeys {
         void next(Runnable ended) {
             boolean taken = partition < replicas.size()
                     && loop.offer(() -> barrier.await(partition, includes -> {
-                        if (includes != ListingBarrier.Includes.UNKNOWN && look(replicas.get(partition))) {
+                        if (includes != ListingBarrier.Includes.UNKNOWN && scan(replicas.get(partition))) {
                             covered.add(partition);
                             if (includes == ListingBarrier.Includes.ALL_COMMITTED) {
                                 led.add(partition);
@@ -180,7 +180,7 @@ final class LocalKeys {
         }
 
         /** Returns false if the replica refused the scan. */
-        private boolean look(PartitionReplica replica) {
+        private boolean scan(PartitionReplica replica) {
             Optional<Key> after = from;
             while (true) {
                 if (!(replica.find(after, ROWS, epoch) instanceof FoundKeys.Page page)) {

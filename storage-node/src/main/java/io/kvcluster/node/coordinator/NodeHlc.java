@@ -42,17 +42,17 @@ public final class NodeHlc implements HlcObserver, NodeTime {
     }
 
     @Override
-    public long passed() {
+    public long lowerBound() {
         return passed.get();
     }
 
     @Override
-    public void given(long stamp) {
+    public void recordIssued(long stamp) {
         raise(greatest, stamp);
     }
 
     @Override
-    public void pass(long stamp) {
+    public void advancePast(long stamp) {
         raise(greatest, stamp);
         raise(passed, stamp);
     }
@@ -74,7 +74,7 @@ public final class NodeHlc implements HlcObserver, NodeTime {
         if (!accepts(hlc)) {
             return false;
         }
-        pass(hlc);
+        advancePast(hlc);
         return true;
     }
 
@@ -88,7 +88,7 @@ public final class NodeHlc implements HlcObserver, NodeTime {
     }
 
     @Override
-    public void agreed(long hlc) {
+    public void recordAgreed(long hlc) {
         if (hlc > 0 && !isNear(hlc, wall())) {
             raise(agreed, hlc);
         }

@@ -5,7 +5,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.peer.AnswerListener;
+import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
@@ -18,32 +18,32 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Operation {
     final Execution execution;
-    final Replication replication;
-    final Quorums quorums;
+    final ReplicaSet replicaSet;
+    final JointQuorum quorums;
     final ConsistencyLevel level;
     final Key key;
     private final Loop.Timer deadline;
 
-    private boolean over;
+    private boolean finished;
     /** Null while running, and if another operation continues the command. */
     private @Nullable Outcome outcome;
     /** A replica has a newer ring, so missing responses do not fail the operation before its deadline. */
     private boolean awaitsRing;
 
-    Operation(Execution execution, Replication replication) {
+    Operation(Execution execution, ReplicaSet replicaSet) {
         this.execution = execution;
-        this.replication = replication;
+        this.replicaSet = replicaSet;
         this.level = execution.level();
-        this.quorums = replication.quorums(level);
+        this.quorums = replicaSet.quorums(level);
         this.key = execution.command().key();
-        long left = execution.deadlineNanos() - replication.node().clock().nanos();
-        this.deadline = replication.loop().after(Math.max(0, left), this::deadlineCame);
+        long left = execution.deadlineNanos() - replicaSet.node().clock().nanos();
+        this.deadline = replicaSet.loop().schedule(Math.max(0, left), this::onDeadline);
     }
 
     // --- completion
 
-    final boolean isOver() {
-        return over;
+    final boolean isFinished() {
+        return finished;
     }
 
     final @Nullable Outcome outcome() {
@@ -51,20 +51,20 @@ abstract class Operation {
     }
 
     /** Does nothing if the operation is already complete. */
-    void finish(Outcome with) {
-        if (over) {
+    void finish(Outcome result) {
+        if (finished) {
             return;
         }
-        outcome = with;
-        leave();
-        if (with instanceof Outcome.NotApplied refused && refused.reason() == Reason.NOT_ENOUGH_REPLICAS) {
+        outcome = result;
+        close();
+        if (result instanceof Outcome.NotApplied refused && refused.reason() == Reason.NOT_ENOUGH_REPLICAS) {
             quorumFailed();
         }
-        execution.end(with);
+        execution.complete(result);
     }
 
-    private void leave() {
-        over = true;
+    private void close() {
+        finished = true;
         deadline.cancel();
         stop();
     }
@@ -72,8 +72,8 @@ abstract class Operation {
     /** Stops sending requests to replicas. */
     abstract void stop();
 
-    private void deadlineCame() {
-        if (!over) {
+    private void onDeadline() {
+        if (!finished) {
             expire();
         }
     }
@@ -82,22 +82,22 @@ abstract class Operation {
     abstract void expire();
 
     final void quorumFailed() {
-        replication.node().events().quorumFailed(execution.kind());
+        replicaSet.node().events().quorumFailed(execution.kind());
     }
 
     /** Restarts the command on the Raft leader. Allowed only if nothing that was sent can still take effect. */
-    final void leaveToGroup() {
-        if (!over) {
-            leave();
-            execution.serveByGroup(replication.ring());
+    final void redirectToLeader() {
+        if (!finished) {
+            close();
+            execution.restartOnLeader(replicaSet.ring());
         }
     }
 
     /** Too few replicas are up for the level. That does not matter for a key that the Raft group owns, which needs only a majority. */
     final void refuseUnlessOwned(Outcome tooFewReplicas) {
-        RecordMeta meta = replication.local().group().shown(key);
+        RecordMeta meta = replicaSet.local().stateMachine().visibleMeta(key);
         if (meta != null && meta.ownership() == KeyOwnership.OWNED && !execution.isOwned()) {
-            leaveToGroup();
+            redirectToLeader();
         } else {
             finish(tooFewReplicas);
         }
@@ -109,30 +109,30 @@ abstract class Operation {
      * Restarts the command if a newer ring has changed the partition. Returns true if this operation is complete or was
      * replaced.
      */
-    final boolean renewed() {
-        if (over) {
+    final boolean restartIfRingChanged() {
+        if (finished) {
             return true;
         }
-        Replication newer = isRenewable() ? replication.renewed() : null;
+        ReplicaSet newer = isRestartable() ? replicaSet.underNewerRing() : null;
         if (newer == null) {
             return false;
         }
-        leave();
-        renew(newer);
+        close();
+        restart(newer);
         return true;
     }
 
     /** False while the operation is in a state that a successor could not resume. */
-    boolean isRenewable() {
+    boolean isRestartable() {
         return true;
     }
 
     /** Restarts the command. This operation must not have sent any write. */
-    void renew(Replication newer) {
+    void restart(ReplicaSet newer) {
         if (newer.coordinates()) {
             execution.serve(newer.ring());
         } else {
-            execution.end(Replication.ringChanged());
+            execution.complete(ReplicaSet.ringChanged());
         }
     }
 
@@ -144,13 +144,13 @@ abstract class Operation {
     final void awaitRing() {
         if (!awaitsRing) {
             awaitsRing = true;
-            lookForRing();
+            pollRing();
         }
     }
 
-    private void lookForRing() {
-        if (!renewed()) {
-            after(replication.node().settings().retryAfter(), this::lookForRing);
+    private void pollRing() {
+        if (!restartIfRingChanged()) {
+            after(replicaSet.node().settings().retryAfterNanos(), this::pollRing);
         }
     }
 
@@ -161,14 +161,15 @@ abstract class Operation {
     // --- helpers for subclasses
 
     final void after(long nanos, Runnable task) {
-        replication.loop().after(nanos, task);
+        replicaSet.loop().schedule(nanos, task);
     }
 
     /** Sends a request to a remote replica. The listener is called by the deadline. */
-    final void askPeer(int replica, PeerMessage.Builder message, AnswerListener listener) {
-        replication
+    final void sendToReplica(int replica, PeerMessage.Builder message, PeerResponseListener listener) {
+        replicaSet
                 .node()
                 .peers()
-                .ask(replication.storeId(replica), message, replication.loop(), execution.deadlineNanos(), listener);
+                .sendRequest(
+                        replicaSet.storeId(replica), message, replicaSet.loop(), execution.deadlineNanos(), listener);
     }
 }

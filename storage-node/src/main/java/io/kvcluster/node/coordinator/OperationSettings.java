@@ -5,10 +5,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Delays within an operation.
  *
- * @param hedgeAfter after this delay without a response, the request is also sent to other replicas
- * @param retryAfter the delay before a replica that refused or was unreachable is tried again
+ * @param hedgeAfterNanos after this delay without a response, the request is also sent to other replicas
+ * @param retryAfterNanos the delay before a replica that refused or was unreachable is tried again
  */
-public record OperationSettings(long hedgeAfter, long retryAfter) {
+public record OperationSettings(long hedgeAfterNanos, long retryAfterNanos) {
     public static final OperationSettings DEFAULT =
             new OperationSettings(TimeUnit.MILLISECONDS.toNanos(10), TimeUnit.MILLISECONDS.toNanos(50));
 }

@@ -29,9 +29,9 @@ public interface OperationTrace {
     }
 
     /** @param replica the node's name */
-    default void asked(String replica, Step step) {}
+    default void requested(String replica, Step step) {}
 
-    default void answered(String replica) {}
+    default void responded(String replica) {}
 
     /** A replica was slow, so the request was also sent to the others. */
     default void hedged() {}

@@ -1,7 +1,7 @@
 package io.kvcluster.node.coordinator;
 
-import io.kvcluster.node.command.KeyLister.Answer;
-import io.kvcluster.node.command.KeyLister.Question;
+import io.kvcluster.node.command.KeyLister.Query;
+import io.kvcluster.node.command.KeyLister.Result;
 import io.kvcluster.node.command.KeyLister.Source;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
@@ -14,25 +14,25 @@ import java.util.function.Consumer;
 
 /** Serves listings of this node's replica of one partition. Runs on the partition's loop. */
 final class PartitionListing {
-    private final Replication.Node node;
+    private final ReplicaSet.NodeServices node;
     private final Coordination.Setup setup;
     private final ListingBarrier barrier;
 
-    PartitionListing(Replication.Node node, Coordination.Setup setup, ListingBarrier barrier) {
+    PartitionListing(ReplicaSet.NodeServices node, Coordination.Setup setup, ListingBarrier barrier) {
         this.node = node;
         this.setup = setup;
         this.barrier = barrier;
     }
 
-    void list(Question question, Ring ring, Consumer<Answer> done) {
+    void list(Query question, Ring ring, Consumer<Result> done) {
         int partition = question.partition();
         PartitionReplica replica = setup.replicas().get(partition);
-        Refusal refusal = replica.repair().judge(ring.epoch());
+        Refusal refusal = replica.repair().checkEpoch(ring.epoch());
         if (refusal == Refusal.CANNOT_SAY && question.storedRecords()) {
             // The store joins the partition and has not started to copy it. Any records here are left over from an
             // earlier membership.
             Source source = new Source(node.storeId(), ring.changedEpoch(partition), false, true);
-            done.accept(new Answer.Page(List.of(), List.of(), true, ring.epoch(), source));
+            done.accept(new Result.Page(List.of(), List.of(), true, ring.epoch(), source));
         } else if (refusal != null) {
             done.accept(refused(refusal, partition));
         } else if (question.storedRecords()) {
@@ -43,7 +43,7 @@ final class PartitionListing {
         }
     }
 
-    private Answer keys(Question question, Ring ring, PartitionReplica replica, ListingBarrier.Includes includes) {
+    private Result keys(Query question, Ring ring, PartitionReplica replica, ListingBarrier.Includes includes) {
         int partition = question.partition();
         if (includes == ListingBarrier.Includes.UNKNOWN) {
             return refused(
@@ -55,12 +55,12 @@ final class PartitionListing {
         Source source = new Source(
                 node.storeId(), ring.changedEpoch(partition), includes == ListingBarrier.Includes.ALL_COMMITTED, false);
         return switch (replica.keys(question.after(), question.limit(), ring.epoch())) {
-            case ListedKeys.Page page -> new Answer.Page(page.keys(), List.of(), page.last(), ring.epoch(), source);
+            case ListedKeys.Page page -> new Result.Page(page.keys(), List.of(), page.last(), ring.epoch(), source);
             case ListedKeys.Refused refused -> refused(refused.why(), partition);
         };
     }
 
-    private Answer refused(Refusal why, int partition) {
+    private Result refused(Refusal why, int partition) {
         return switch (why) {
             case NOT_A_REPLICA ->
                 refused(
@@ -78,7 +78,7 @@ final class PartitionListing {
         };
     }
 
-    private static Answer refused(Reason reason, boolean retryable, String message) {
-        return new Answer.Refused(new Outcome.NotApplied(reason, retryable, message));
+    private static Result refused(Reason reason, boolean retryable, String message) {
+        return new Result.Refused(new Outcome.NotApplied(reason, retryable, message));
     }
 }

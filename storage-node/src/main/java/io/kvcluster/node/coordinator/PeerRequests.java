@@ -7,19 +7,19 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.peer.Envelopes;
+import io.kvcluster.node.peer.MalformedMessageException;
+import io.kvcluster.node.peer.PeerMessageBuilders;
 import io.kvcluster.node.peer.PeerRequest;
-import io.kvcluster.node.peer.Received;
+import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.peer.RequestTable;
-import io.kvcluster.node.peer.UnreadableException;
-import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.version.KeyRecord;
-import io.kvcluster.node.wire.Forwards;
-import io.kvcluster.node.wire.RefusedException;
+import io.kvcluster.node.wire.ForwardCodec;
+import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.proto.peer.Dot;
 import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.PeerMessage;
@@ -57,31 +57,31 @@ final class PeerRequests {
         this.events = events;
     }
 
-    void fill(RequestTable table) {
-        table.onPartition(BodyCase.VERSION_QUESTION, this::question);
-        table.onPartition(BodyCase.READ_REQUEST, this::read);
-        table.onPartition(BodyCase.WRITE_REQUEST, this::write);
-        table.onNode(BodyCase.FORWARD_REQUEST, this::forwarded);
+    void register(RequestTable table) {
+        table.registerPartitionService(BodyCase.VERSION_QUESTION, this::queryVersion);
+        table.registerPartitionService(BodyCase.READ_REQUEST, this::read);
+        table.registerPartitionService(BodyCase.WRITE_REQUEST, this::write);
+        table.registerNodeService(BodyCase.FORWARD_REQUEST, this::forwarded);
     }
 
     /** A forwarded command takes the same path as a client's. */
     private void forwarded(PeerRequest request) {
-        Consumer<Outcome> done = outcome -> answer(request, Forwards.encode(outcome));
+        Consumer<Outcome> done = outcome -> answer(request, ForwardCodec.encode(outcome));
         try {
             Command command =
-                    Forwards.decode(request.message().getForwardRequest(), clock.nanos() + request.deadlineNanos());
+                    ForwardCodec.decode(request.message().getForwardRequest(), clock.nanos() + request.timeoutNanos());
             if (isTraced(request)) {
                 events.within(request.message().getTrace(), () -> coordinator.handle(command, done));
             } else {
                 coordinator.handle(command, done);
             }
-        } catch (RefusedException e) {
-            answer(request, Forwards.encode(Forwards.refusal(e)));
+        } catch (InvalidRequestException e) {
+            answer(request, ForwardCodec.encode(ForwardCodec.refusal(e)));
         }
     }
 
     private static void answer(PeerRequest request, ForwardAnswer answer) {
-        request.answer(PeerMessage.newBuilder().setForwardAnswer(answer));
+        request.respond(PeerMessage.newBuilder().setForwardAnswer(answer));
     }
 
     private boolean isTraced(PeerRequest request) {
@@ -90,17 +90,17 @@ final class PeerRequests {
 
     private PeerRequest traced(PeerRequest request, OperationTrace.Step step) {
         return isTraced(request)
-                ? request.before(events.served(request.message().getTrace(), step))
+                ? request.beforeResponding(events.served(request.message().getTrace(), step))
                 : request;
     }
 
     // --- on the partition's loop
 
-    private void question(PeerRequest asked) throws UnreadableException {
-        Key key = Received.key(asked.message().getVersionQuestion().getKey());
-        PeerRequest request = traced(asked, OperationTrace.Step.VERSION_QUESTION);
+    private void queryVersion(PeerRequest incoming) throws MalformedMessageException {
+        Key key = PeerValueDecoder.key(incoming.message().getVersionQuestion().getKey());
+        PeerRequest request = traced(incoming, OperationTrace.Step.VERSION_QUESTION);
         replicas.get(request.partition())
-                .question(
+                .queryVersion(
                         key,
                         request.epoch(),
                         dot -> {
@@ -112,19 +112,19 @@ final class PeerRequests {
                                         .setStore(dot.actor().storeId())
                                         .setIncarnation(dot.actor().incarnation()));
                             }
-                            request.answer(Envelopes.next().setVersionAnswer(answer));
+                            request.respond(PeerMessageBuilders.next().setVersionAnswer(answer));
                         },
-                        request::refuse);
+                        request::reject);
     }
 
-    private void read(PeerRequest asked) throws UnreadableException {
-        ReadRequest read = asked.message().getReadRequest();
-        Key key = Received.key(read.getKey());
-        PeerRequest request = traced(asked, OperationTrace.Step.READ);
+    private void read(PeerRequest incoming) throws MalformedMessageException {
+        ReadRequest read = incoming.message().getReadRequest();
+        Key key = PeerValueDecoder.key(read.getKey());
+        PeerRequest request = traced(incoming, OperationTrace.Step.READ);
         PartitionReplica replica = replicas.get(request.partition());
         ReadListener listener = new ReadListener() {
             @Override
-            public void held(Held held) {
+            public void onRecord(RecordView held) {
                 ReadAnswer.Builder answer = ReadAnswer.newBuilder()
                         .setStatus(PeerStatus.OK)
                         .setExists(held.meta() != null)
@@ -134,7 +134,7 @@ final class PeerRequests {
                 if (encoded != null) {
                     answer.setRecord(UnsafeByteOperations.unsafeWrap(encoded));
                 }
-                request.answer(Envelopes.next().setReadAnswer(answer));
+                request.respond(PeerMessageBuilders.next().setReadAnswer(answer));
             }
 
             @Override
@@ -142,9 +142,9 @@ final class PeerRequests {
                 if (why == Refusal.CANNOT_SAY
                         && read.getRepair()
                         && replica.repair().corrupt().contains(key)) {
-                    request.refuse(PeerStatus.PEER_RECORD_DAMAGED);
+                    request.reject(PeerStatus.PEER_RECORD_DAMAGED);
                 } else {
-                    request.refuse(why);
+                    request.reject(why);
                 }
             }
         };
@@ -163,13 +163,13 @@ final class PeerRequests {
         return read.getRepair() ? 0 : Limits.FULL_READ_BYTES;
     }
 
-    private void write(PeerRequest asked) throws UnreadableException {
-        WriteRequest write = asked.message().getWriteRequest();
-        byte[] encoded = Received.bytes(write.getRecord());
-        KeyRecord record = Received.record(encoded);
-        Key key = Received.key(write.getKey());
+    private void write(PeerRequest incoming) throws MalformedMessageException {
+        WriteRequest write = incoming.message().getWriteRequest();
+        byte[] encoded = PeerValueDecoder.bytes(write.getRecord());
+        KeyRecord record = PeerValueDecoder.record(encoded);
+        Key key = PeerValueDecoder.key(write.getKey());
         boolean writeBack = write.getWriteBack();
-        PeerRequest request = traced(asked, writeBack ? OperationTrace.Step.WRITE_BACK : OperationTrace.Step.WRITE);
+        PeerRequest request = traced(incoming, writeBack ? OperationTrace.Step.WRITE_BACK : OperationTrace.Step.WRITE);
         PartitionReplica replica = replicas.get(request.partition());
         WriteListener listener = new WriteListener() {
             @Override
@@ -179,12 +179,12 @@ final class PeerRequests {
                     answer.setDigest(replica.repair().digest(key))
                             .setPauseMillis(replica.repair().pauseMillis());
                 }
-                request.answer(Envelopes.next().setWriteAnswer(answer));
+                request.respond(PeerMessageBuilders.next().setWriteAnswer(answer));
             }
 
             @Override
             public void refused(Refusal why) {
-                request.refuse(why);
+                request.reject(why);
             }
         };
         if (!writeBack) {
@@ -192,7 +192,7 @@ final class PeerRequests {
         } else if (isMember(request.storeId())) {
             replica.writeBack(key, record, encoded, request.epoch(), write.getOfRead(), listener);
         } else {
-            replica.mergeGivenUp(key, record, encoded, request.epoch(), listener);
+            replica.mergeFromReplacedMember(key, record, encoded, request.epoch(), listener);
         }
     }
 

@@ -8,7 +8,7 @@ import io.kvcluster.ring.Ring;
  */
 interface Protocol {
     /**
-     * Serves the command and {@link Execution#end completes} it exactly once. A protocol may pass the execution to
+     * Serves the command and {@link Execution#complete completes} it exactly once. A protocol may pass the execution to
      * another one as long as nothing that it sent can still take effect. Call on the partition's loop.
      */
     void serve(Execution execution, Ring ring);

@@ -8,10 +8,10 @@ import io.kvcluster.node.command.ConsistencyLevel;
  * @param replicas N, the replication factor
  * @param reads R, the responses that a read needs
  * @param writes W, the durable acknowledgements that a write needs
- * @param question whether a write first queries a majority for the highest version
- * @param writeBack whether a read first makes its result durable on {@link #keepers} replicas
+ * @param versionQuery whether a write first queries a majority for the highest version
+ * @param writeBack whether a read first makes its result durable on {@link #durableWriteBackQuorum} replicas
  */
-record Quorum(int replicas, int reads, int writes, boolean question, boolean writeBack) {
+record Quorum(int replicas, int reads, int writes, boolean versionQuery, boolean writeBack) {
     /** The quorums of a level: {@link Quorum#of}, but in tests that take a rule away to see that it is needed. */
     interface Rule {
         /** @param ringReads,ringWrites the ring's quorums for this partition, those of level eventual */
@@ -29,7 +29,7 @@ record Quorum(int replicas, int reads, int writes, boolean question, boolean wri
          * @param asked reads ask them already
          */
         default int targetHolders(Quorum target, boolean asked) {
-            return asked ? target.keepers() : target.holders();
+            return asked ? target.durableWriteBackQuorum() : target.writeBackQuorum();
         }
 
         /** A read that meets a fence or an owner goes to the leader, if its level promises what was acknowledged. */
@@ -69,7 +69,7 @@ record Quorum(int replicas, int reads, int writes, boolean question, boolean wri
     }
 
     /** The responses that a version query needs: a majority, which intersects every write at quorum or all. */
-    int questioned() {
+    int versionQueryQuorum() {
         return replicas / 2 + 1;
     }
 
@@ -77,15 +77,15 @@ record Quorum(int replicas, int reads, int writes, boolean question, boolean wri
      * The replicas that must durably hold a read's result so that every later majority sees it: N − M + 1, where M is a
      * majority. This also applies at level all, because the next read may be at quorum.
      */
-    int holders() {
-        return replicas - questioned() + 1;
+    int writeBackQuorum() {
+        return replicas - versionQueryQuorum() + 1;
     }
 
     /**
-     * Like {@link #holders}, but at least two if there are two replicas, so that a returned value survives the loss of
+     * Like {@link #writeBackQuorum}, but at least two if there are two replicas, so that a returned value survives the loss of
      * one disk even if its write was never acknowledged.
      */
-    int keepers() {
-        return Math.max(holders(), Math.min(replicas, 2));
+    int durableWriteBackQuorum() {
+        return Math.max(writeBackQuorum(), Math.min(replicas, 2));
     }
 }

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * command to a replica.
  */
 final class QuorumProtocol implements Protocol {
-    private final Replication.Node node;
+    private final ReplicaSet.NodeServices node;
     private final Supplier<ConflictPolicy> policies;
     private final List<PartitionReplica> replicas;
 
     /** @param replicas indexed by partition */
-    QuorumProtocol(Replication.Node node, Supplier<ConflictPolicy> policies, List<PartitionReplica> replicas) {
+    QuorumProtocol(ReplicaSet.NodeServices node, Supplier<ConflictPolicy> policies, List<PartitionReplica> replicas) {
         this.node = node;
         this.policies = policies;
         this.replicas = replicas;
@@ -37,8 +37,8 @@ final class QuorumProtocol implements Protocol {
             serveElsewhere(execution, ring);
             return;
         }
-        Replication replication =
-                Replication.of(node, ring, partition, replicas.get(partition), execution.loop(), execution.trace());
+        ReplicaSet replication =
+                ReplicaSet.of(node, ring, partition, replicas.get(partition), execution.loop(), execution.trace());
         switch (execution.command()) {
             case Command.Get _ -> new QuorumRead(execution, replication, policies).start();
             case Command.Put put -> write(execution, replication, put.value(), put.contextToken(), put.expiry());
@@ -48,13 +48,13 @@ final class QuorumProtocol implements Protocol {
 
     private void serveElsewhere(Execution execution, Ring ring) {
         if (execution.level() == ConsistencyLevel.LOCAL) {
-            execution.end(new Outcome.NotApplied(
+            execution.complete(new Outcome.NotApplied(
                     Reason.NOT_A_REPLICA,
                     false,
                     "level local requires a replica of the key, but node " + node.name()
                             + " is not one; GET /mapping lists the replicas"));
         } else if (execution.command().request().forwarded()) {
-            execution.end(new Outcome.NotApplied(
+            execution.complete(new Outcome.NotApplied(
                     Reason.WRONG_EPOCH,
                     true,
                     "node " + node.name() + " is not a replica of the key in its current ring"));
@@ -64,16 +64,16 @@ final class QuorumProtocol implements Protocol {
     }
 
     private void write(
-            Execution execution, Replication replication, byte @Nullable [] value, byte[] contextToken, Expiry expiry) {
-        switch (node.contexts().given(execution.command().key(), contextToken)) {
-            case Contexts.Given.Invalid invalid ->
-                execution.end(new Outcome.NotApplied(Reason.INVALID_CONTEXT, false, invalid.why()));
-            case Contexts.Given.Valid valid ->
+            Execution execution, ReplicaSet replication, byte @Nullable [] value, byte[] contextToken, Expiry expiry) {
+        switch (node.contexts().parse(execution.command().key(), contextToken)) {
+            case Contexts.Parsed.Invalid invalid ->
+                execution.complete(new Outcome.NotApplied(Reason.INVALID_CONTEXT, false, invalid.why()));
+            case Contexts.Parsed.Valid valid ->
                 node.resolution()
                         .write(
                                 replication,
                                 execution.command().key(),
-                                new ClientWrite(value, valid.context(), expiry, Context.EMPTY, valid.unvouched()),
+                                new ClientWrite(value, valid.context(), expiry, Context.EMPTY, valid.nonMembers()),
                                 write -> new QuorumWrite(execution, replication, write).start());
         }
     }

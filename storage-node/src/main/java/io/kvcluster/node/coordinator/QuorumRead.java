@@ -6,12 +6,12 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.peer.AnswerListener;
+import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
-import io.kvcluster.node.peer.Received;
-import io.kvcluster.node.peer.UnreadableException;
-import io.kvcluster.node.replica.Held;
+import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
@@ -25,21 +25,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One leaderless read. It queries R replicas and merges their records. At quorum and above, it makes the result durable
- * on {@link Quorum#keepers} replicas before returning, so that no later read is older. A replica that refuses does not
+ * on {@link Quorum#durableWriteBackQuorum} replicas before returning, so that no later read is older. A replica that refuses does not
  * count.
  */
-final class QuorumRead extends Operation implements ReplicaRound.Question {
+final class QuorumRead extends Operation implements ReplicaRound.Request {
     /**
      * One replica's response.
      *
      * @param ownership the key's ownership on that replica
      * @param record null if the key is absent or only the digest was returned
      */
-    record Copy(
+    record ReplicaResponse(
             long digest, KeyOwnership ownership, @Nullable KeyRecord record) {
         /** Removes the fence, which is local to the replica. */
-        static Copy of(long digest, KeyOwnership ownership, @Nullable KeyRecord record) {
-            return new Copy(
+        static ReplicaResponse of(long digest, KeyOwnership ownership, @Nullable KeyRecord record) {
+            return new ReplicaResponse(
                     digest,
                     ownership,
                     record != null && record.ownership() == KeyOwnership.FENCED
@@ -54,159 +54,163 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
 
     private final Supplier<ConflictPolicy> policies;
     private final ReplicaRound round;
-    private final @Nullable Copy[] copies;
+    private final @Nullable ReplicaResponse[] responses;
 
     /** The HLC time of the request. Every responding replica's HLC is past it. */
-    private final long askedMillis;
+    private final long requestedMillis;
 
     /** Null until a replica responds with only a digest. */
     private @Nullable ValueFetch values;
 
     /** Set once R responses are merged. */
-    private @Nullable WriteBack answer;
+    private @Nullable WriteBack writeBack;
 
     /** The record to return once the write-back is complete. A resolver may still merge its siblings. */
-    private @Nullable KeyRecord shown;
+    private @Nullable KeyRecord result;
 
-    QuorumRead(Execution execution, Replication replication, Supplier<ConflictPolicy> policies) {
+    QuorumRead(Execution execution, ReplicaSet replication, Supplier<ConflictPolicy> policies) {
         super(execution, replication);
         this.policies = policies;
-        this.copies = new Copy[replication.replicas().size()];
-        this.askedMillis = Hlc.millis(replication.node().hlc().moment());
+        this.responses = new ReplicaResponse[replication.replicas().size()];
+        this.requestedMillis = Hlc.millis(replication.node().hlc().moment());
         this.round = new ReplicaRound(replication, this);
     }
 
     void start() {
         if (level == ConsistencyLevel.LOCAL) {
-            ask(replication.self(), true);
-        } else if (replication.up() < quorums.asked().reads()) {
-            notEnough();
+            read(replicaSet.self(), true);
+        } else if (replicaSet.liveReaders() < quorums.queried().reads()) {
+            failWithTooFewReplicas();
         } else {
-            round.need(quorums.asked().reads());
+            round.start(quorums.queried().reads());
         }
     }
 
-    private void notEnough() {
-        refuseUnlessOwned(
-                replication.notEnough(quorums.asked().reads(), "respond to a read at level " + Levels.name(level)));
+    private void failWithTooFewReplicas() {
+        refuseUnlessOwned(replicaSet.notEnoughReplicas(
+                quorums.queried().reads(), "respond to a read at level " + Levels.name(level)));
     }
 
     // --- 1. query the replicas
 
     @Override
-    public void ask(int replica) {
-        ask(replica, false);
+    public void sendTo(int replica) {
+        read(replica, false);
     }
 
-    /** @param whole request the full record; otherwise large records are returned as digests */
-    private void ask(int replica, boolean whole) {
-        replication.trace().asked(replication.name(replica), OperationTrace.Step.READ);
-        if (replica == replication.self()) {
-            readHere(replica, whole);
+    /** @param full request the full record; otherwise large records are returned as digests */
+    private void read(int replica, boolean full) {
+        replicaSet.trace().requested(replicaSet.name(replica), OperationTrace.Step.READ);
+        if (replica == replicaSet.self()) {
+            readLocally(replica, full);
         } else {
-            readThere(replica, whole);
+            readRemotely(replica, full);
         }
     }
 
-    private void readHere(int replica, boolean whole) {
-        replication.local().read(key, replication.ring().epoch(), Integer.MAX_VALUE, new ReadListener() {
+    private void readLocally(int replica, boolean full) {
+        replicaSet.local().read(key, replicaSet.ring().epoch(), Integer.MAX_VALUE, new ReadListener() {
             @Override
-            public void held(Held held) {
+            public void onRecord(RecordView held) {
                 byte[] bytes = held.encoded();
-                KeyRecord record = bytes == null ? null : replication.local().decoded(key, bytes);
+                KeyRecord record = bytes == null ? null : replicaSet.local().decodeOrReportCorrupt(key, bytes);
                 if (bytes != null && record == null) {
                     refused(Refusal.CANNOT_SAY);
                 } else {
-                    arrived(replica, Copy.of(held.digest(), replication.local().ownership(key, held), record), whole);
+                    addResponse(
+                            replica,
+                            ReplicaResponse.of(held.digest(), replicaSet.local().ownership(key, held), record),
+                            full);
                 }
             }
 
             @Override
             public void refused(Refusal why) {
-                QuorumRead.this.refused(replica, whole, why);
+                QuorumRead.this.refused(replica, full, why);
             }
         });
     }
 
-    private void readThere(int replica, boolean whole) {
-        PeerMessage.Builder message = replication
+    private void readRemotely(int replica, boolean full) {
+        PeerMessage.Builder message = replicaSet
                 .message()
                 .setReadRequest(ReadRequest.newBuilder()
                         .setKey(UnsafeByteOperations.unsafeWrap(key.bytes()))
-                        .setDigestOnly(!whole)
-                        .setKnown(whole ? 0 : known()));
-        askPeer(replica, message, new AnswerListener() {
+                        .setDigestOnly(!full)
+                        .setKnown(full ? 0 : knownDigest()));
+        sendToReplica(replica, message, new PeerResponseListener() {
             @Override
-            public void answered(PeerMessage message) {
-                Copy copy = decoded(replica, message.getReadAnswer());
-                if (copy == null || (whole && copy.lacksValues())) {
-                    refused(replica, whole, Refusal.CANNOT_SAY);
+            public void onResponse(PeerMessage message) {
+                ReplicaResponse response = decoded(replica, message.getReadAnswer());
+                if (response == null || (full && response.lacksValues())) {
+                    refused(replica, full, Refusal.CANNOT_SAY);
                 } else {
-                    arrived(replica, copy, whole);
+                    addResponse(replica, response, full);
                 }
             }
 
             @Override
-            public void failed(PeerFailure why) {
-                refused(replica, whole, Replication.toRefusal(why));
+            public void onFailure(PeerFailure why) {
+                refused(replica, full, ReplicaSet.toRefusal(why));
             }
         });
     }
 
     /** The digest of a record that has already arrived, usually the local one; 0 for none. */
-    private long known() {
-        for (Copy copy : copies) {
-            if (copy != null && copy.record() != null) {
-                return copy.digest();
+    private long knownDigest() {
+        for (ReplicaResponse response : responses) {
+            if (response != null && response.record() != null) {
+                return response.digest();
             }
         }
         return 0;
     }
 
     /** Returns null if the record is malformed. */
-    private @Nullable Copy decoded(int replica, ReadAnswer read) {
+    private @Nullable ReplicaResponse decoded(int replica, ReadAnswer read) {
         ByteString bytes = read.getRecord();
         try {
             KeyOwnership ownership = KeyOwnership.ofCode(read.getGeneration());
             if (ownership == null) {
-                throw new UnreadableException(
+                throw new MalformedMessageException(
                         "invalid read response: ownership " + read.getGeneration() + " is not known");
             }
-            return Copy.of(read.getDigest(), ownership, bytes.isEmpty() ? null : Received.record(bytes));
-        } catch (UnreadableException bad) {
-            replication.unreadable(replica, bad);
+            return ReplicaResponse.of(
+                    read.getDigest(), ownership, bytes.isEmpty() ? null : PeerValueDecoder.record(bytes));
+        } catch (MalformedMessageException bad) {
+            replicaSet.unreadable(replica, bad);
             return null;
         }
     }
 
-    private void arrived(int replica, Copy copy, boolean whole) {
-        if (isOver()) {
+    private void addResponse(int replica, ReplicaResponse response, boolean full) {
+        if (isFinished()) {
             return;
         }
-        if (copy.ownership().requiresLeader() && replication.node().rule().leavesToGroup(quorums.asked())) {
-            leaveToGroup(); // a committed write may be only in the Raft logs, which this read does not see
+        if (response.ownership().requiresLeader() && replicaSet.node().rule().leavesToGroup(quorums.queried())) {
+            redirectToLeader(); // a committed write may be only in the Raft logs, which this read does not see
             return;
         }
-        copies[replica] = copy;
+        responses[replica] = response;
         if (values != null) {
             values.ended(replica);
-        } else if (copy.lacksValues()) {
-            values = new ValueFetch(this, copies);
+        } else if (response.lacksValues()) {
+            values = new ValueFetch(this, responses);
         }
-        replication.trace().answered(replication.name(replica));
-        if (!whole || level == ConsistencyLevel.LOCAL) {
-            round.answered();
+        replicaSet.trace().responded(replicaSet.name(replica));
+        if (!full || level == ConsistencyLevel.LOCAL) {
+            round.onResponse();
         }
         evaluate();
     }
 
-    private void refused(int replica, boolean whole, Refusal why) {
-        if (isOver()) {
+    private void refused(int replica, boolean full, Refusal why) {
+        if (isFinished()) {
             return;
         }
         if (isStale(why)) {
             awaitRing();
-            if (isOver()) {
+            if (isFinished()) {
                 return;
             }
         }
@@ -215,38 +219,38 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
                     new Outcome.NotApplied(
                             Reason.CANNOT_SAY,
                             true,
-                            "node " + replication.node().name()
+                            "node " + replicaSet.node().name()
                                     + " cannot read this key now: its replica is overloaded, or is being repaired or reindexed"));
             return;
         }
         if (isMerged()) {
             return;
         }
-        if (whole) {
+        if (full) {
             withdraw(replica);
         } else {
             round.refused(replica);
         }
-        if (!isMerged() && round.hopeless() && !awaitsRing()) {
-            notEnough();
+        if (!isMerged() && round.isHopeless() && !awaitsRing()) {
+            failWithTooFewReplicas();
         }
     }
 
     // --- fetching values after a digest
 
     void fetch(int replica) {
-        ask(replica, true);
+        read(replica, true);
     }
 
     /** A value fetch is slow, so query another replica. */
     void fetchIsSlow() {
-        round.oneMore();
+        round.addReplica();
         evaluate();
     }
 
     /** Discards a digest whose values could not be fetched. */
     private void withdraw(int replica) {
-        copies[replica] = null;
+        responses[replica] = null;
         if (values != null) {
             values.ended(replica);
         }
@@ -258,52 +262,52 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
 
     /** Whether the result is determined, although it may not have been returned yet. */
     boolean isMerged() {
-        return answer != null;
+        return writeBack != null;
     }
 
     private void evaluate() {
-        int reads = quorums.asked().reads();
-        if (isMerged() || present() < reads || (values != null && values.isLacking(reads))) {
+        int reads = quorums.queried().reads();
+        if (isMerged() || responseCount() < reads || (values != null && values.fetchMissing(reads))) {
             return;
         }
         KeyRecord merged = merged(policies.get());
         round.stop();
-        long decidedMillis = Hlc.millis(replication.node().hlc().moment());
+        long decidedMillis = Hlc.millis(replicaSet.node().hlc().moment());
         // A replica's HLC may not have passed an expiry that came after the request. The write-back advances it.
-        boolean expiredMeanwhile = merged != null && merged.meta().expiredBy(decidedMillis) > askedMillis;
+        boolean expiredMeanwhile = merged != null && merged.meta().expiredBy(decidedMillis) > requestedMillis;
         WriteBack found = new WriteBack(this, merged, decidedMillis);
-        answer = found;
-        int holders = expiredMeanwhile ? 0 : found.countHolders();
-        if (merged != null && holders < present()) {
-            replication.trace().merged(merged.siblings().size());
+        writeBack = found;
+        int holders = expiredMeanwhile ? 0 : found.countUpToDate();
+        if (merged != null && holders < responseCount()) {
+            replicaSet.trace().merged(merged.siblings().size());
         }
-        if (quorums.asked().writeBack()) {
+        if (quorums.queried().writeBack()) {
             found.start();
         } else {
-            answered(found);
-            found.repairBehind();
+            onWriteBackComplete(found);
+            found.repairInBackground();
         }
     }
 
     private @Nullable KeyRecord merged(ConflictPolicy policy) {
         KeyRecord merged = null;
         long digest = 0;
-        for (Copy copy : copies) {
-            if (copy == null || copy.record() == null || (merged != null && copy.digest() == digest)) {
+        for (ReplicaResponse response : responses) {
+            if (response == null || response.record() == null || (merged != null && response.digest() == digest)) {
                 continue;
             }
             merged = merged == null
-                    ? copy.record()
-                    : policy.merge(merged, copy.record()).record();
+                    ? response.record()
+                    : policy.merge(merged, response.record()).record();
             digest = merged.digest();
         }
         return merged;
     }
 
-    private int present() {
+    private int responseCount() {
         int present = 0;
-        for (Copy copy : copies) {
-            if (copy != null) {
+        for (ReplicaResponse response : responses) {
+            if (response != null) {
                 present++;
             }
         }
@@ -311,35 +315,35 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
     }
 
     /** Null if the replica has not responded. */
-    @Nullable Copy copy(int replica) {
-        return copies[replica];
+    @Nullable ReplicaResponse response(int replica) {
+        return responses[replica];
     }
 
     // --- 3. respond
 
     /** Called when enough replicas hold the result. */
-    void answered(WriteBack found) {
-        if (renewed()) {
+    void onWriteBackComplete(WriteBack found) {
+        if (restartIfRingChanged()) {
             return; // the replicas of the newer ring are not known to hold the result
         }
         KeyRecord record = found.record();
         if (record == null) {
-            give(found, null);
-        } else if (shown == null) {
+            respond(found, null);
+        } else if (result == null) {
             KeyRecord seen = policies.get().view(record);
-            shown = seen;
-            replication
+            result = seen;
+            replicaSet
                     .node()
                     .resolution()
-                    .view(key, seen, found.decidedMillis(), replication.loop(), one -> give(found, one));
+                    .view(key, seen, found.decidedMillis(), replicaSet.loop(), one -> respond(found, one));
         }
     }
 
-    private void give(WriteBack found, @Nullable KeyRecord seen) {
-        finish(replication
+    private void respond(WriteBack found, @Nullable KeyRecord seen) {
+        finish(replicaSet
                 .node()
                 .contexts()
-                .read(key, seen, found.decidedMillis(), replication.servedBy(level, round.count())));
+                .read(key, seen, found.decidedMillis(), replicaSet.servedBy(level, round.count())));
     }
 
     @Override
@@ -349,17 +353,17 @@ final class QuorumRead extends Operation implements ReplicaRound.Question {
 
     @Override
     void expire() {
-        if (answer != null && shown != null) {
-            give(answer, shown); // do not wait for a resolver that is still running
+        if (writeBack != null && result != null) {
+            respond(writeBack, result); // do not wait for a resolver that is still running
             return;
         }
         quorumFailed();
         finish(new Outcome.Unknown(
                 Reason.TIMEOUT,
-                answer == null
-                        ? round.count() + " of the " + quorums.asked().reads() + " responses required for level "
+                writeBack == null
+                        ? round.count() + " of the " + quorums.queried().reads() + " responses required for level "
                                 + Levels.name(level) + " arrived before the deadline"
                         : "the result could not be written back to "
-                                + quorums.asked().keepers() + " replicas before the deadline"));
+                                + quorums.queried().durableWriteBackQuorum() + " replicas before the deadline"));
     }
 }

@@ -6,11 +6,11 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.peer.AnswerListener;
 import io.kvcluster.node.peer.PeerFailure;
-import io.kvcluster.node.peer.Received;
+import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.replica.ClientWrite;
-import io.kvcluster.node.replica.StampListener;
+import io.kvcluster.node.replica.CoordinatedWriteListener;
 import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
@@ -28,71 +28,74 @@ import org.jspecify.annotations.Nullable;
  * <p>If a newer ring changes the partition, the write continues under that ring: from the start if it has no timestamp
  * yet, otherwise with the same record and a new count of acknowledgements.
  */
-final class QuorumWrite extends Operation implements StampListener {
+final class QuorumWrite extends Operation implements CoordinatedWriteListener {
     private final ClientWrite write;
     /** Null at levels without a version query. */
     private @Nullable VersionQuery versions;
 
-    private boolean stamping;
-    private @Nullable KeyRecord stamped;
+    private boolean assigningVersion;
+    private @Nullable KeyRecord versioned;
     private ByteString encoded = ByteString.EMPTY;
 
     /** Bit mask of the replicas on which the record is durable. */
     private int acknowledged;
     /** Bit mask of the replicas that refused because the key is fenced or Raft-owned. */
-    private int tooLate;
+    private int fencedReplicas;
 
-    private boolean askedLeader;
+    private boolean queriedLeader;
     /** The record was resent, so it has existed for longer than one round trip. */
-    private boolean repeated;
+    private boolean resent;
     /** The acknowledgements that count toward the level. */
-    private final Quorums.Tally acknowledgements;
+    private final JointQuorum.Tally acknowledgements;
     /** The local write failed, but other replicas may hold the record. */
-    private boolean missedHere;
+    private boolean failedLocally;
     /** The total number of failed sends, for the backoff. */
-    private int notTaken;
+    private int failedSends;
 
-    QuorumWrite(Execution execution, Replication replication, ClientWrite write) {
+    QuorumWrite(Execution execution, ReplicaSet replication, ClientWrite write) {
         super(execution, replication);
         this.write = write;
-        this.acknowledgements = new Quorums.Tally(replication);
+        this.acknowledgements = new JointQuorum.Tally(replication);
     }
 
     void start() {
-        Quorum asked = quorums.asked();
-        if (!enough(replication.upForWrites()) || (asked.question() && replication.up() < asked.questioned())) {
-            int needed = asked.question() ? Math.max(asked.writes(), asked.questioned()) : asked.writes();
-            refuseUnlessOwned(replication.notEnough(needed, "acknowledge a write at level " + Levels.name(level)));
-        } else if (asked.question()) {
+        Quorum quorum = quorums.queried();
+        if (!isQuorum(replicaSet.liveWriters())
+                || (quorum.versionQuery() && replicaSet.liveReaders() < quorum.versionQueryQuorum())) {
+            int needed =
+                    quorum.versionQuery() ? Math.max(quorum.writes(), quorum.versionQueryQuorum()) : quorum.writes();
+            refuseUnlessOwned(
+                    replicaSet.notEnoughReplicas(needed, "acknowledge a write at level " + Levels.name(level)));
+        } else if (quorum.versionQuery()) {
             versions = new VersionQuery(this);
             versions.start();
         } else {
-            stamp(write);
+            writeLocally(write);
         }
     }
 
     // --- 1. query versions, assign the timestamp, and append locally
 
     /** False once the write may have a dot or is complete. */
-    boolean isBeforeStamp() {
-        return !stamping && !isOver();
+    boolean isUnversioned() {
+        return !assigningVersion && !isFinished();
     }
 
-    void stampAbove(Context found) {
-        stamp(write.above(found));
+    void onVersionsQueried(Context found) {
+        writeLocally(write.withQueriedVersions(found));
     }
 
-    private void stamp(ClientWrite above) {
-        stamping = true;
-        replication.local().stamp(key, above, replication.ring().epoch(), this);
+    private void writeLocally(ClientWrite above) {
+        assigningVersion = true;
+        replicaSet.local().coordinateWrite(key, above, replicaSet.ring().epoch(), this);
     }
 
     @Override
-    public void stamped(KeyRecord record, byte[] bytes) {
-        stamped = record;
+    public void versionAssigned(KeyRecord record, byte[] bytes) {
+        versioned = record;
         encoded = UnsafeByteOperations.unsafeWrap(bytes);
-        for (int replica = 0; replica < replication.replicas().size(); replica++) {
-            if (replica != replication.self()) {
+        for (int replica = 0; replica < replicaSet.replicas().size(); replica++) {
+            if (replica != replicaSet.self()) {
                 send(replica);
             }
         }
@@ -100,52 +103,52 @@ final class QuorumWrite extends Operation implements StampListener {
 
     @Override
     public void durable() {
-        acknowledged(replication.self());
+        onAcknowledged(replicaSet.self());
     }
 
     @Override
     public void refused(Refusal why) {
-        if (stamped == null) {
-            stamping = false;
+        if (versioned == null) {
+            assigningVersion = false;
             if (why == Refusal.OWNED) {
-                leaveToGroup();
+                redirectToLeader();
                 return;
             }
-            if (!isStale(why) || !renewed()) {
+            if (!isStale(why) || !restartIfRingChanged()) {
                 finish(notApplied(why));
             }
             return;
         }
         // The other replicas may still form a quorum. This replica then needs repair.
-        missedHere = true;
+        failedLocally = true;
         if (isStale(why)) {
             awaitRing();
         } else if (level == ConsistencyLevel.LOCAL) {
-            finish(onOthersAtMost(notApplied(why)));
+            finish(unknownAfterLocalFailure(notApplied(why)));
         }
     }
 
     // --- 2. send the record to the other replicas, retrying until the operation completes
 
     private void send(int replica) {
-        replication.trace().asked(replication.name(replica), OperationTrace.Step.WRITE);
-        PeerMessage.Builder message = replication
+        replicaSet.trace().requested(replicaSet.name(replica), OperationTrace.Step.WRITE);
+        PeerMessage.Builder message = replicaSet
                 .message()
                 .setWriteRequest(WriteRequest.newBuilder()
                         .setKey(UnsafeByteOperations.unsafeWrap(key.bytes()))
                         .setRecord(encoded));
-        askPeer(replica, message, new AnswerListener() {
+        sendToReplica(replica, message, new PeerResponseListener() {
             @Override
-            public void answered(PeerMessage answer) {
-                acknowledged(replica);
+            public void onResponse(PeerMessage answer) {
+                onAcknowledged(replica);
             }
 
             @Override
-            public void failed(PeerFailure why) {
+            public void onFailure(PeerFailure why) {
                 if (why == PeerFailure.OWNED) {
-                    ownedAt(replica);
+                    onFenced(replica);
                 } else {
-                    sendLater(replica);
+                    retryLater(replica);
                 }
             }
         });
@@ -155,21 +158,21 @@ final class QuorumWrite extends Operation implements StampListener {
      * The replica was fenced before this write arrived. The write may have reached another replica in time and be part
      * of the promotion, so only the Raft leader can determine its outcome.
      */
-    private void ownedAt(int replica) {
-        tooLate |= 1 << replica;
-        if (isOver()) {
-            hintIfTooLate(replica);
+    private void onFenced(int replica) {
+        fencedReplicas |= 1 << replica;
+        if (isFinished()) {
+            hintIfFenced(replica);
         }
-        Quorums.Tally possible = new Quorums.Tally(replication);
-        for (int each = 0; each < replication.replicas().size(); each++) {
-            if ((tooLate & 1 << each) == 0) {
+        JointQuorum.Tally possible = new JointQuorum.Tally(replicaSet);
+        for (int each = 0; each < replicaSet.replicas().size(); each++) {
+            if ((fencedReplicas & 1 << each) == 0) {
                 possible.add(each);
             }
         }
-        if (!enough(possible) && !askedLeader) {
-            askedLeader = true;
-            if (replication.node().rule().doubtsFencedWrites()) {
-                execution.askLeader(this::takenOver);
+        if (!isQuorum(possible) && !queriedLeader) {
+            queriedLeader = true;
+            if (replicaSet.node().rule().doubtsFencedWrites()) {
+                execution.readFromLeader(this::resolveAfterPromotion);
             } else {
                 finish(notApplied(Refusal.OWNED));
             }
@@ -182,35 +185,35 @@ final class QuorumWrite extends Operation implements StampListener {
      * through Raft, unless another client had time to read and replace it. A replacement has a later timestamp, so
      * there was none if the whole context is older.
      */
-    private void takenOver(Outcome outcome) {
-        KeyRecord record = stamped;
-        if (isOver() || record == null) {
+    private void resolveAfterPromotion(Outcome outcome) {
+        KeyRecord record = versioned;
+        if (isFinished() || record == null) {
             return;
         }
         Dot dot = record.greatest().orElseThrow();
         if (!(outcome instanceof Outcome.Read read)
-                || !(replication.node().contexts().given(key, read.contextToken())
-                        instanceof Contexts.Given.Valid(Context known, Context _))) {
-            finish(perhapsTakenOver());
+                || !(replicaSet.node().contexts().parse(key, read.contextToken())
+                        instanceof Contexts.Parsed.Valid(Context known, Context _))) {
+            finish(unknownAfterPromotion());
         } else if (known.covers(dot) || isHeldByMajority()) {
             finish(applied(record));
-        } else if (repeated && known.greatestHlc() >= dot.hlc()) {
-            finish(perhapsTakenOver());
+        } else if (resent && known.greatestHlc() >= dot.hlc()) {
+            finish(unknownAfterPromotion());
         } else {
-            leaveToGroup();
+            redirectToLeader();
         }
     }
 
     /** A promotion fences a majority, so it has seen any write that a majority holds. */
     private boolean isHeldByMajority() {
         int held = 0;
-        for (int replica = 0; replica < replication.replicas().size(); replica++) {
-            held += replication.isOld(replica) && hasAcknowledged(replica) ? 1 : 0;
+        for (int replica = 0; replica < replicaSet.replicas().size(); replica++) {
+            held += replicaSet.isSource(replica) && hasAcknowledged(replica) ? 1 : 0;
         }
-        return held >= replication.ring().majority(replication.partition());
+        return held >= replicaSet.ring().majority(replicaSet.partition());
     }
 
-    private static Outcome perhapsTakenOver() {
+    private static Outcome unknownAfterPromotion() {
         return new Outcome.Unknown(
                 Reason.TIMEOUT,
                 "a concurrent strong write promoted the key to Raft; this write may have been applied before it");
@@ -219,22 +222,22 @@ final class QuorumWrite extends Operation implements StampListener {
     private Outcome applied(KeyRecord record) {
         return new Outcome.Applied(
                 record.greatest().orElseThrow().hlc(),
-                replication.node().contexts().token(key, record),
-                replication.servedBy(level, acknowledgements.all()));
+                replicaSet.node().contexts().token(key, record),
+                replicaSet.servedBy(level, acknowledgements.all()));
     }
 
     /** Resends the same record, which is idempotent. After the operation completes, hints and repair take over. */
-    private void sendLater(int replica) {
-        repeated = true;
-        if (renewed()) {
-            missed(replica);
+    private void retryLater(int replica) {
+        resent = true;
+        if (restartIfRingChanged()) {
+            reportMissed(replica);
             return;
         }
-        long wait = ReplicaRound.waitBefore(
-                notTaken++ / replication.replicas().size(), replication.node().settings());
+        long wait = ReplicaRound.backoffNanos(
+                failedSends++ / replicaSet.replicas().size(), replicaSet.node().settings());
         after(wait, () -> {
-            if (renewed()) {
-                missed(replica);
+            if (restartIfRingChanged()) {
+                reportMissed(replica);
             } else if (!hasAcknowledged(replica)) {
                 send(replica);
             }
@@ -245,29 +248,29 @@ final class QuorumWrite extends Operation implements StampListener {
      * Called once for each replica that never acknowledged, when its last attempt ends after the operation has
      * completed.
      */
-    private void missed(int replica) {
-        KeyRecord record = stamped;
+    private void reportMissed(int replica) {
+        KeyRecord record = versioned;
         Outcome outcome = outcome();
         if (hasAcknowledged(replica) || record == null || outcome == null) {
             return;
         }
         if (outcome instanceof Outcome.Applied) {
-            replication
+            replicaSet
                     .node()
                     .missed()
                     .missed(
-                            replication.partition(),
+                            replicaSet.partition(),
                             key,
                             encoded.toByteArray(),
                             record.greatestHlc(),
-                            replication.storeId(replica));
+                            replicaSet.storeId(replica));
         } else {
-            differs(replica);
+            markDirty(replica);
         }
     }
 
-    private void differs(int replica) {
-        replication.node().missed().differs(replication.partition(), replication.storeId(replica));
+    private void markDirty(int replica) {
+        replicaSet.node().missed().differs(replicaSet.partition(), replicaSet.storeId(replica));
     }
 
     // --- 3. count W acknowledgements
@@ -276,24 +279,24 @@ final class QuorumWrite extends Operation implements StampListener {
         return (acknowledged & 1 << replica) != 0;
     }
 
-    private void acknowledged(int replica) {
-        KeyRecord record = stamped;
+    private void onAcknowledged(int replica) {
+        KeyRecord record = versioned;
         if (hasAcknowledged(replica) || record == null) {
             return;
         }
         acknowledged |= 1 << replica;
-        if (isOver()) {
-            if (missedHere) {
-                differs(replica);
+        if (isFinished()) {
+            if (failedLocally) {
+                markDirty(replica);
             }
             return;
         }
-        if (level == ConsistencyLevel.LOCAL && replica != replication.self()) {
+        if (level == ConsistencyLevel.LOCAL && replica != replicaSet.self()) {
             return; // level local requires this node's disk
         }
-        replication.trace().answered(replication.name(replica));
+        replicaSet.trace().responded(replicaSet.name(replica));
         acknowledgements.add(replica);
-        if (enough(acknowledgements)) {
+        if (isQuorum(acknowledgements)) {
             finish(applied(record));
         }
     }
@@ -302,35 +305,35 @@ final class QuorumWrite extends Operation implements StampListener {
      * Requires W in both replica sets. Level local needs only this node, in either set, because a replica is drained
      * before it is dropped.
      */
-    private boolean enough(Quorums.Tally tally) {
-        return level == ConsistencyLevel.LOCAL ? tally.all() > 0 : quorums.written(tally);
+    private boolean isQuorum(JointQuorum.Tally tally) {
+        return level == ConsistencyLevel.LOCAL ? tally.all() > 0 : quorums.isWriteQuorum(tally);
     }
 
     // --- completion
 
     @Override
     void finish(Outcome outcome) {
-        if (isOver()) {
+        if (isFinished()) {
             return;
         }
-        if (missedHere) {
-            for (int replica = 0; replica < replication.replicas().size(); replica++) {
+        if (failedLocally) {
+            for (int replica = 0; replica < replicaSet.replicas().size(); replica++) {
                 if (hasAcknowledged(replica)) {
-                    differs(replica);
+                    markDirty(replica);
                 }
             }
         }
 
         super.finish(outcome);
-        for (int replica = 0; replica < replication.replicas().size(); replica++) {
-            hintIfTooLate(replica);
+        for (int replica = 0; replica < replicaSet.replicas().size(); replica++) {
+            hintIfFenced(replica);
         }
     }
 
-    /** A replica that has not collected a released key yet refuses a write that the others accept. For this store, see {@link #missedHere}. */
-    private void hintIfTooLate(int replica) {
-        if ((tooLate & 1 << replica) != 0 && replica != replication.self()) {
-            missed(replica);
+    /** A replica that has not collected a released key yet refuses a write that the others accept. For this store, see {@link #failedLocally}. */
+    private void hintIfFenced(int replica) {
+        if ((fencedReplicas & 1 << replica) != 0 && replica != replicaSet.self()) {
+            reportMissed(replica);
         }
     }
 
@@ -343,18 +346,19 @@ final class QuorumWrite extends Operation implements StampListener {
 
     @Override
     void expire() {
-        if (stamped != null) {
+        if (versioned != null) {
             quorumFailed();
             finish(new Outcome.Unknown(
-                    Reason.TIMEOUT, quorums.written(acknowledgements, level) + "; the write may have been applied"));
-        } else if (stamping) {
+                    Reason.TIMEOUT,
+                    quorums.describeAcknowledgements(acknowledgements, level) + "; the write may have been applied"));
+        } else if (assigningVersion) {
             finish(
                     new Outcome.Unknown(
                             Reason.TIMEOUT,
                             "the coordinator's disk write did not complete before the deadline; the write may have been applied"));
         } else {
-            finish(replication.notEnough(
-                    quorums.asked().questioned(), "respond to the version query before the deadline"));
+            finish(replicaSet.notEnoughReplicas(
+                    quorums.queried().versionQueryQuorum(), "respond to the version query before the deadline"));
         }
     }
 
@@ -372,17 +376,17 @@ final class QuorumWrite extends Operation implements StampListener {
                 new Outcome.NotApplied(
                         Reason.DISK_FULL,
                         true,
-                        "the disk of node " + replication.node().name()
+                        "the disk of node " + replicaSet.node().name()
                                 + " is full; delete keys or increase spec.storage.size");
             case OVERLOADED ->
                 new Outcome.NotApplied(
                         Reason.OVERLOADED,
                         true,
-                        "node " + replication.node().name()
+                        "node " + replicaSet.node().name()
                                 + " is overloaded: its write queue is full; retry with backoff");
             case CANNOT_SAY, RECOVERING ->
                 new Outcome.NotApplied(
-                        Reason.CANNOT_SAY, true, "node " + replication.node().name() + " " + why.reason());
+                        Reason.CANNOT_SAY, true, "node " + replicaSet.node().name() + " " + why.reason());
             case WRONG_EPOCH, NOT_A_REPLICA ->
                 new Outcome.NotApplied(Reason.WRONG_EPOCH, true, "the ring changed while the write was prepared");
             case BELOW_WATERMARK ->
@@ -394,11 +398,11 @@ final class QuorumWrite extends Operation implements StampListener {
                 new Outcome.NotApplied(
                         Reason.STORE_FAILED,
                         true,
-                        "the store of node " + replication.node().name() + " failed");
+                        "the store of node " + replicaSet.node().name() + " failed");
         };
     }
 
-    private static Outcome onOthersAtMost(Outcome.NotApplied here) {
+    private static Outcome unknownAfterLocalFailure(Outcome.NotApplied here) {
         return new Outcome.Unknown(here.reason(), here.message() + "; other replicas may have the write");
     }
 
@@ -406,15 +410,15 @@ final class QuorumWrite extends Operation implements StampListener {
 
     /** While the timestamp is being assigned, a successor could not know which record to write. */
     @Override
-    boolean isRenewable() {
-        return !stamping || stamped != null;
+    boolean isRestartable() {
+        return !assigningVersion || versioned != null;
     }
 
     @Override
-    void renew(Replication newer) {
-        KeyRecord record = stamped;
+    void restart(ReplicaSet newer) {
+        KeyRecord record = versioned;
         if (record == null) {
-            super.renew(newer);
+            super.restart(newer);
         } else {
             new QuorumWrite(execution, newer, write).resume(record, encoded);
         }
@@ -422,37 +426,42 @@ final class QuorumWrite extends Operation implements StampListener {
 
     /** Continues with the unchanged record from the operation under the previous ring. */
     private void resume(KeyRecord record, ByteString bytes) {
-        stamping = true;
-        repeated = true;
-        stamped = record;
+        assigningVersion = true;
+        resent = true;
+        versioned = record;
         encoded = bytes;
-        for (int replica = 0; replica < replication.replicas().size(); replica++) {
-            if (replica == replication.self()) {
-                writeHere(record, bytes);
+        for (int replica = 0; replica < replicaSet.replicas().size(); replica++) {
+            if (replica == replicaSet.self()) {
+                rewriteLocally(record, bytes);
             } else {
                 send(replica);
             }
         }
     }
 
-    private void writeHere(KeyRecord record, ByteString bytes) {
-        replication
+    private void rewriteLocally(KeyRecord record, ByteString bytes) {
+        replicaSet
                 .local()
-                .write(key, record, Received.bytes(bytes), replication.ring().epoch(), new WriteListener() {
-                    @Override
-                    public void durable() {
-                        acknowledged(replication.self());
-                    }
+                .write(
+                        key,
+                        record,
+                        PeerValueDecoder.bytes(bytes),
+                        replicaSet.ring().epoch(),
+                        new WriteListener() {
+                            @Override
+                            public void durable() {
+                                onAcknowledged(replicaSet.self());
+                            }
 
-                    @Override
-                    public void refused(Refusal why) {
-                        missedHere = true;
-                        if (why == Refusal.OWNED) {
-                            ownedAt(replication.self());
-                        } else if (isStale(why)) {
-                            awaitRing();
-                        }
-                    }
-                });
+                            @Override
+                            public void refused(Refusal why) {
+                                failedLocally = true;
+                                if (why == Refusal.OWNED) {
+                                    onFenced(replicaSet.self());
+                                } else if (isStale(why)) {
+                                    awaitRing();
+                                }
+                            }
+                        });
     }
 }

@@ -35,7 +35,7 @@ final class RecordContexts implements Contexts {
     }
 
     @Override
-    public Outcome read(Key key, @Nullable KeyRecord record, long nowMillis, Outcome.Service service) {
+    public Outcome read(Key key, @Nullable KeyRecord record, long nowMillis, Outcome.ServingInfo service) {
         if (record == null) {
             return new Outcome.Read(List.of(), new byte[0], service);
         }
@@ -61,15 +61,15 @@ final class RecordContexts implements Contexts {
     }
 
     @Override
-    public Given given(Key key, byte[] token) {
+    public Parsed parse(Key key, byte[] token) {
         if (token.length == 0) {
-            return new Given.Valid(Context.EMPTY, Context.EMPTY);
+            return new Parsed.Valid(Context.EMPTY, Context.EMPTY);
         }
         Ring ring = ring();
         ContextToken.Decoded decoded = ContextToken.decode(token, ring.clusterId(), key, hlc.getAsLong());
         return switch (decoded) {
-            case ContextToken.Valid valid -> new Given.Valid(valid.context(), strangers(valid.context(), ring));
-            case ContextToken.Invalid invalid -> new Given.Invalid(invalid.why());
+            case ContextToken.Valid valid -> new Parsed.Valid(valid.context(), nonMembers(valid.context(), ring));
+            case ContextToken.Invalid invalid -> new Parsed.Invalid(invalid.why());
         };
     }
 
@@ -77,7 +77,7 @@ final class RecordContexts implements Contexts {
      * The entries of stores that are not in the ring. Only the record can show whether such a store is a former member
      * that wrote the key.
      */
-    private static Context strangers(Context context, Ring ring) {
+    private static Context nonMembers(Context context, Ring ring) {
         return Context.of(context.entries().stream()
                 .filter(entry -> ring.member(entry.actor().storeIdText()).isEmpty())
                 .toList());

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class ReplicaRound {
-    interface Question {
-        /** Sends the request. {@link #answered} or {@link #refused} must follow. */
-        void ask(int replica);
+    interface Request {
+        /** Sends the request. {@link #responses} or {@link #refused} must follow. */
+        void sendTo(int replica);
     }
 
     /** The retry delay doubles this many times, to 0.8 s by default. */
@@ -22,83 +22,83 @@ final class ReplicaRound {
     private static final byte ASKED = 1;
     private static final byte REFUSED = 2;
 
-    private final Replication replication;
-    private final Question question;
+    private final ReplicaSet replication;
+    private final Request request;
     private final byte[] states;
     private int rounds;
     private int outstanding;
-    private int answered;
+    private int responses;
     private int needed;
     private boolean stopped;
     /** A replica was {@link #withdrawn}, so it is retried even if no response is outstanding. */
-    private boolean persists;
+    private boolean mustRetry;
 
     private Loop.@Nullable Timer hedge;
-    private Loop.@Nullable Timer again;
+    private Loop.@Nullable Timer retryTimer;
 
-    ReplicaRound(Replication replication, Question question) {
+    ReplicaRound(ReplicaSet replication, Request request) {
         this.replication = replication;
-        this.question = question;
+        this.request = request;
         this.states = new byte[replication.replicas().size()];
     }
 
     /** Sends requests until {@code needed} responses have arrived or are outstanding. */
-    void need(int needed) {
+    void start(int needed) {
         this.needed = needed;
-        askMissing();
-        if (hedge == null && answered < needed) {
-            hedge = replication.loop().after(replication.node().settings().hedgeAfter(), this::askAll);
+        sendAsNeeded();
+        if (hedge == null && responses < needed) {
+            hedge = replication.loop().schedule(replication.node().settings().hedgeAfterNanos(), this::hedge);
         }
     }
 
-    void answered() {
+    void onResponse() {
         outstanding--;
-        answered++;
+        responses++;
     }
 
     /** Records a failure and contacts another replica if there is one. */
     void refused(int replica) {
         outstanding--;
-        refusedNow(replica);
+        markFailed(replica);
     }
 
     /** Discards a response whose values could not be fetched. The replica counts as failed and is always retried. */
     void withdrawn(int replica) {
-        answered--;
-        persists = true;
-        refusedNow(replica);
+        responses--;
+        mustRetry = true;
+        markFailed(replica);
     }
 
     /** Contacts one additional replica, if there is one. */
-    void oneMore() {
+    void addReplica() {
         int replica = next();
         if (replica >= 0 && !stopped) {
-            ask(replica);
+            send(replica);
         }
     }
 
-    private void refusedNow(int replica) {
+    private void markFailed(int replica) {
         states[replica] = REFUSED;
-        askMissing();
-        if (again == null && !stopped && answered < needed && (outstanding > 0 || persists) && next() < 0) {
-            long wait = waitBefore(rounds++, replication.node().settings());
-            again = replication.loop().after(wait, this::askRefused);
+        sendAsNeeded();
+        if (retryTimer == null && !stopped && responses < needed && (outstanding > 0 || mustRetry) && next() < 0) {
+            long wait = backoffNanos(rounds++, replication.node().settings());
+            retryTimer = replication.loop().schedule(wait, this::retryFailed);
         }
     }
 
     /** The backoff before the given retry round. */
-    static long waitBefore(int round, OperationSettings settings) {
-        return settings.retryAfter() << Math.min(round, DOUBLINGS);
+    static long backoffNanos(int round, OperationSettings settings) {
+        return settings.retryAfterNanos() << Math.min(round, DOUBLINGS);
     }
 
     /** The number of responses. */
     int count() {
-        return answered;
+        return responses;
     }
 
     /** Whether the required responses can no longer arrive. An outstanding response may only be slow. */
-    boolean hopeless() {
-        return answered < needed && outstanding == 0 && next() < 0 && !(persists && again != null);
+    boolean isHopeless() {
+        return responses < needed && outstanding == 0 && next() < 0 && !(mustRetry && retryTimer != null);
     }
 
     void stop() {
@@ -106,44 +106,44 @@ final class ReplicaRound {
         if (hedge != null) {
             hedge.cancel();
         }
-        if (again != null) {
-            again.cancel();
+        if (retryTimer != null) {
+            retryTimer.cancel();
         }
     }
 
-    private void askMissing() {
-        while (answered + outstanding < needed) {
+    private void sendAsNeeded() {
+        while (responses + outstanding < needed) {
             int replica = next();
             if (replica < 0) {
                 return;
             }
-            ask(replica);
+            send(replica);
         }
     }
 
-    private void askAll() {
-        if (next() >= 0 && answered < needed) {
+    private void hedge() {
+        if (next() >= 0 && responses < needed) {
             replication.trace().hedged();
         }
-        for (int replica = next(); replica >= 0 && answered < needed; replica = next()) {
-            ask(replica);
+        for (int replica = next(); replica >= 0 && responses < needed; replica = next()) {
+            send(replica);
         }
     }
 
-    private void askRefused() {
-        again = null;
-        persists = false;
+    private void retryFailed() {
+        retryTimer = null;
+        mustRetry = false;
         for (int replica = 0; replica < states.length; replica++) {
-            if (states[replica] == REFUSED && answered < needed && !stopped) {
-                ask(replica);
+            if (states[replica] == REFUSED && responses < needed && !stopped) {
+                send(replica);
             }
         }
     }
 
-    private void ask(int replica) {
+    private void send(int replica) {
         states[replica] = ASKED;
         outstanding++;
-        question.ask(replica);
+        request.sendTo(replica);
     }
 
     private int next() {

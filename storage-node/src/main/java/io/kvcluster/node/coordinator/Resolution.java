@@ -3,8 +3,8 @@ package io.kvcluster.node.coordinator;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.replica.ClientWrite;
-import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.resolver.Resolvers;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Context;
@@ -52,7 +52,7 @@ final class Resolution {
     }
 
     /** Merges the write with the local siblings before it gets a timestamp. */
-    void write(Replication replication, Key key, ClientWrite write, Consumer<ClientWrite> then) {
+    void write(ReplicaSet replication, Key key, ClientWrite write, Consumer<ClientWrite> then) {
         Coordination.Custom with = custom;
         String name = with == null ? null : with.name().get();
         if (with == null || name == null) {
@@ -61,9 +61,9 @@ final class Resolution {
         }
         replication.local().read(key, replication.ring().epoch(), Integer.MAX_VALUE, new ReadListener() {
             @Override
-            public void held(Held held) {
+            public void onRecord(RecordView held) {
                 byte[] encoded = held.encoded();
-                KeyRecord record = encoded == null ? null : replication.local().decoded(key, encoded);
+                KeyRecord record = encoded == null ? null : replication.local().decodeOrReportCorrupt(key, encoded);
                 if (record == null) {
                     then.accept(write); // absent or corrupt; the write itself reports corruption
                 } else {
@@ -90,7 +90,7 @@ final class Resolution {
         List<byte[]> values = new ArrayList<>(values(held, Hlc.millis(hlc.moment()), write.context()));
         if (value == null || values.isEmpty()) {
             // A delete supersedes all local siblings, because readers saw them merged into one value.
-            then.accept(write.having(value, held.context()));
+            then.accept(write.withValue(value, held.context()));
             return;
         }
         values.add(value);
@@ -99,7 +99,7 @@ final class Resolution {
                 key,
                 values,
                 loop,
-                merged -> then.accept(merged == null ? write : write.having(merged, held.context())));
+                merged -> then.accept(merged == null ? write : write.withValue(merged, held.context())));
     }
 
     /** The values of the live siblings that the context does not cover. */

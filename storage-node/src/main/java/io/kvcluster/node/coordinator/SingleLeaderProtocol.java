@@ -9,11 +9,11 @@ import io.kvcluster.ring.Ring;
  * partition is moving or changing its mode. Reads below level quorum return what the local replica has applied.
  */
 final class SingleLeaderProtocol implements Protocol {
-    private final Replication.Node node;
+    private final ReplicaSet.NodeServices node;
     private final GroupLeaders groups;
     private final Protocol quorums;
 
-    SingleLeaderProtocol(Replication.Node node, GroupLeaders groups, Protocol quorums) {
+    SingleLeaderProtocol(ReplicaSet.NodeServices node, GroupLeaders groups, Protocol quorums) {
         this.node = node;
         this.groups = groups;
         this.quorums = quorums;
@@ -28,7 +28,7 @@ final class SingleLeaderProtocol implements Protocol {
             boolean settled = ring.hasSingleLeader(execution.partition()) && !ring.moves(execution.partition());
             boolean leaderOnly =
                     !read && settled && !execution.command().request().forwardToLeader();
-            new LeaderOperation(execution, node, groups, leaderOnly).start();
+            new LeaderRequest(execution, node, groups, leaderOnly).start();
         }
     }
 

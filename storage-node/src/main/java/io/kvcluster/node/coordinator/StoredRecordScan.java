@@ -1,17 +1,17 @@
 package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.KeyLister.Answer;
-import io.kvcluster.node.command.KeyLister.Question;
+import io.kvcluster.node.command.KeyLister.Query;
+import io.kvcluster.node.command.KeyLister.Result;
 import io.kvcluster.node.command.KeyLister.Source;
 import io.kvcluster.node.command.KeyLister.StoredRecord;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReadListener;
-import io.kvcluster.node.replica.RepairSide;
+import io.kvcluster.node.replica.RecordView;
+import io.kvcluster.node.replica.RepairableReplica;
 import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyRecord;
@@ -31,15 +31,15 @@ import org.jspecify.annotations.Nullable;
  * partition's loop.
  */
 final class StoredRecordScan {
-    private final Replication.Node node;
+    private final ReplicaSet.NodeServices node;
     private final ConflictPolicy policy;
     private final PartitionReplica replica;
-    private final Question question;
+    private final Query question;
     private final Ring ring;
-    private final Consumer<Answer> done;
+    private final Consumer<Result> done;
     private final Consumer<Refusal> refused;
     /** Changes when the replica loses or drops records. */
-    private final long life;
+    private final long generation;
 
     private final boolean suspect;
     private final Map<Key, Long> versionsInLog;
@@ -49,12 +49,12 @@ final class StoredRecordScan {
     private long bytes;
 
     StoredRecordScan(
-            Replication.Node node,
+            ReplicaSet.NodeServices node,
             ConflictPolicy policy,
             PartitionReplica replica,
-            Question question,
+            Query question,
             Ring ring,
-            Consumer<Answer> done,
+            Consumer<Result> done,
             Consumer<Refusal> refused) {
         this.node = node;
         this.policy = policy;
@@ -63,13 +63,14 @@ final class StoredRecordScan {
         this.ring = ring;
         this.done = done;
         this.refused = refused;
-        this.life = replica.repair().life();
+        this.generation = replica.repair().generation();
         this.suspect = replica.repair().suspect();
-        this.versionsInLog = replica.group().versionsInLog();
+        this.versionsInLog = replica.stateMachine().versionsInLog();
     }
 
     void start() {
-        if (!(replica.repair().listLeft(question.after(), question.limit()) instanceof RepairSide.Listing.Page page)) {
+        if (!(replica.repair().listUnchecked(question.after(), question.limit())
+                instanceof RepairableReplica.Listing.Page page)) {
             refused.accept(Refusal.RECOVERING);
             return;
         }
@@ -85,22 +86,22 @@ final class StoredRecordScan {
     }
 
     private void next() {
-        if (replica.repair().life() != life) {
+        if (replica.repair().generation() != generation) {
             refused.accept(Refusal.RECOVERING);
         } else if (remaining.isEmpty() || records.size() == question.limit() || bytes >= Limits.KEYS_PER_PAGE_BYTES) {
             Source source = new Source(node.storeId(), ring.changedEpoch(question.partition()), false, suspect);
-            done.accept(new Answer.Page(List.of(), records, indexEnded && remaining.isEmpty(), ring.epoch(), source));
+            done.accept(new Result.Page(List.of(), records, indexEnded && remaining.isEmpty(), ring.epoch(), source));
         } else {
             read(remaining.removeFirst());
         }
     }
 
     private void read(Key key) {
-        replica.group().readStored(key, new ReadListener() {
+        replica.stateMachine().readStored(key, new ReadListener() {
             @Override
-            public void held(Held held) {
+            public void onRecord(RecordView held) {
                 byte[] encoded = held.encoded();
-                KeyRecord record = encoded == null ? KeyRecord.EMPTY : replica.decoded(key, encoded);
+                KeyRecord record = encoded == null ? KeyRecord.EMPTY : replica.decodeOrReportCorrupt(key, encoded);
                 if (record == null) {
                     addUnreadable(key);
                 } else {
@@ -147,14 +148,14 @@ final class StoredRecordScan {
     }
 
     private void addUnreadable(Key key) {
-        RecordMeta meta = replica.group().shown(key);
+        RecordMeta meta = replica.stateMachine().visibleMeta(key);
         add(key, meta == null ? 0 : meta.greatestHlc(), null, false, true);
     }
 
     private void add(Key key, long version, Outcome.@Nullable Version value, boolean hasSiblings, boolean unreadable) {
         long inLog = versionsInLog.getOrDefault(key, 0L);
         records.add(new StoredRecord(key, version, value, hasSiblings, unreadable, inLog > version ? inLog : 0));
-        bytes += key.bytes().length + (value == null ? 0 : value.holder().length);
+        bytes += key.bytes().length + (value == null ? 0 : value.buffer().length);
         replica.repair().loop().post(this::next);
     }
 }

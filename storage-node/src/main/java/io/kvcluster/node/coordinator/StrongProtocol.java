@@ -3,8 +3,8 @@ package io.kvcluster.node.coordinator;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.ring.Ring;
 import java.util.List;
@@ -14,13 +14,14 @@ import java.util.List;
  * quorum read, which is also linearizable.
  */
 final class StrongProtocol implements Protocol {
-    private final Replication.Node node;
+    private final ReplicaSet.NodeServices node;
     private final GroupLeaders groups;
     private final List<PartitionReplica> replicas;
     private final Protocol quorums;
 
     /** @param replicas indexed by partition */
-    StrongProtocol(Replication.Node node, GroupLeaders groups, List<PartitionReplica> replicas, Protocol quorums) {
+    StrongProtocol(
+            ReplicaSet.NodeServices node, GroupLeaders groups, List<PartitionReplica> replicas, Protocol quorums) {
         this.replicas = replicas;
         this.node = node;
         this.groups = groups;
@@ -30,33 +31,35 @@ final class StrongProtocol implements Protocol {
     @Override
     public void serve(Execution execution, Ring ring) {
         boolean read = execution.command() instanceof Command.Get;
-        String unable = groups.missing();
-        boolean ofQuorums =
-                (read || unable != null) && !execution.isForLeader() && !execution.isOwned() && isOfQuorums(execution);
-        String missing = ofQuorums ? unable : null;
-        boolean asked = execution.command().request().level() != null
+        String obstacle = groups.obstacle();
+        boolean leaderless = (read || obstacle != null)
+                && !execution.isForLeader()
+                && !execution.isOwned()
+                && isLeaderless(execution);
+        String missing = leaderless ? obstacle : null;
+        boolean requested = execution.command().request().level() != null
                 || execution.command().request().condition() != null;
-        if (missing != null && !asked) {
+        if (missing != null && !requested) {
             // strong is only the default here, and quorum is linearizable while no group has started
             quorums.serve(execution, ring);
         } else if (missing != null) {
-            execution.end(new Outcome.NotApplied(
+            execution.complete(new Outcome.NotApplied(
                     Reason.NOT_BUILT,
                     true,
                     "level strong is unavailable until every member supports Raft: " + missing
                             + "; use level quorum until then"));
-        } else if (ofQuorums && read) {
+        } else if (leaderless && read) {
             quorums.serve(execution, ring);
         } else {
-            new LeaderOperation(execution, node, groups, false).start();
+            new LeaderRequest(execution, node, groups, false).start();
         }
     }
 
     /** Based on the local replica. If another replica reports Raft ownership, the operation is redirected then. */
-    private boolean isOfQuorums(Execution execution) {
-        Held held = replicas.get(execution.partition())
-                .group()
-                .known(execution.command().key());
+    private boolean isLeaderless(Execution execution) {
+        RecordView held = replicas.get(execution.partition())
+                .stateMachine()
+                .lookup(execution.command().key());
         RecordMeta meta = held == null ? null : held.meta();
         return meta == null || !meta.ownership().requiresLeader();
     }

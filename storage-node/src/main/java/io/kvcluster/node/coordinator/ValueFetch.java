@@ -10,45 +10,48 @@ import org.jspecify.annotations.Nullable;
 final class ValueFetch {
     private final QuorumRead read;
     /** The read's responses, by replica. */
-    private final QuorumRead.@Nullable Copy[] copies;
+    private final QuorumRead.@Nullable ReplicaResponse[] responses;
 
     /** Bit mask of the replicas with a fetch in flight. */
-    private int fetched;
+    private int fetching;
     /** Bit mask of the slow fetches, which no longer count as in flight. */
-    private int late;
+    private int slow;
 
-    ValueFetch(QuorumRead read, QuorumRead.@Nullable Copy[] copies) {
+    ValueFetch(QuorumRead read, QuorumRead.@Nullable ReplicaResponse[] responses) {
         this.read = read;
-        this.copies = copies;
+        this.responses = responses;
     }
 
     /**
      * Returns true if too few responses have their values, and fetches the missing ones from as few replicas as
      * possible.
      */
-    boolean isLacking(int needed) {
+    boolean fetchMissing(int needed) {
         int coming = 0;
         int whole = 0;
-        for (int replica = 0; replica < copies.length; replica++) {
-            QuorumRead.Copy copy = copies[replica];
-            if (copy == null) {
+        for (int replica = 0; replica < responses.length; replica++) {
+            QuorumRead.ReplicaResponse response = responses[replica];
+            if (response == null) {
                 continue;
             }
-            KeyRecord same = copy.lacksValues() ? valuesOf(copy.digest()) : null;
+            KeyRecord same = response.lacksValues() ? valuesOf(response.digest()) : null;
             if (same != null) {
-                copies[replica] = new QuorumRead.Copy(copy.digest(), copy.ownership(), same);
+                responses[replica] = new QuorumRead.ReplicaResponse(response.digest(), response.ownership(), same);
             }
-            boolean lacks = copy.lacksValues() && same == null;
+            boolean lacks = response.lacksValues() && same == null;
             whole += lacks ? 0 : 1;
-            coming += lacks && !isComing(copy.digest()) ? 0 : 1;
+            coming += lacks && !isInFlight(response.digest()) ? 0 : 1;
         }
         if (whole >= needed) {
             return false;
         }
-        for (int replica = 0; replica < copies.length && coming < needed; replica++) {
-            QuorumRead.Copy copy = copies[replica];
-            if (copy != null && copy.lacksValues() && (fetched & 1 << replica) == 0 && !isComing(copy.digest())) {
-                coming += copiesOf(copy.digest());
+        for (int replica = 0; replica < responses.length && coming < needed; replica++) {
+            QuorumRead.ReplicaResponse response = responses[replica];
+            if (response != null
+                    && response.lacksValues()
+                    && (fetching & 1 << replica) == 0
+                    && !isInFlight(response.digest())) {
+                coming += countWithDigest(response.digest());
                 fetch(replica);
             }
         }
@@ -56,11 +59,11 @@ final class ValueFetch {
     }
 
     private void fetch(int replica) {
-        fetched |= 1 << replica;
+        fetching |= 1 << replica;
         read.fetch(replica);
-        read.after(read.replication.node().settings().retryAfter(), () -> {
-            if (!read.isOver() && !read.isMerged() && (fetched & 1 << replica) != 0) {
-                late |= 1 << replica;
+        read.after(read.replicaSet.node().settings().retryAfterNanos(), () -> {
+            if (!read.isFinished() && !read.isMerged() && (fetching & 1 << replica) != 0) {
+                slow |= 1 << replica;
                 read.fetchIsSlow();
             }
         });
@@ -68,34 +71,34 @@ final class ValueFetch {
 
     /** The fetch from this replica succeeded or failed. */
     void ended(int replica) {
-        fetched &= ~(1 << replica);
-        late &= ~(1 << replica);
+        fetching &= ~(1 << replica);
+        slow &= ~(1 << replica);
     }
 
     /** Whether a fetch of the record with this digest is in flight. */
-    private boolean isComing(long digest) {
-        int soon = fetched & ~late;
-        for (int replica = 0; soon != 0 && replica < copies.length; replica++) {
-            QuorumRead.Copy copy = copies[replica];
-            if (copy != null && copy.digest() == digest && (soon & 1 << replica) != 0) {
+    private boolean isInFlight(long digest) {
+        int soon = fetching & ~slow;
+        for (int replica = 0; soon != 0 && replica < responses.length; replica++) {
+            QuorumRead.ReplicaResponse response = responses[replica];
+            if (response != null && response.digest() == digest && (soon & 1 << replica) != 0) {
                 return true;
             }
         }
         return false;
     }
 
-    private int copiesOf(long digest) {
+    private int countWithDigest(long digest) {
         int same = 0;
-        for (QuorumRead.Copy copy : copies) {
-            same += copy != null && copy.digest() == digest ? 1 : 0;
+        for (QuorumRead.ReplicaResponse response : responses) {
+            same += response != null && response.digest() == digest ? 1 : 0;
         }
         return same;
     }
 
     private @Nullable KeyRecord valuesOf(long digest) {
-        for (QuorumRead.Copy copy : copies) {
-            if (copy != null && copy.digest() == digest && copy.record() != null) {
-                return copy.record();
+        for (QuorumRead.ReplicaResponse response : responses) {
+            if (response != null && response.digest() == digest && response.record() != null) {
+                return response.record();
             }
         }
         return null;

@@ -2,10 +2,10 @@ package io.kvcluster.node.coordinator;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.peer.AnswerListener;
+import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
-import io.kvcluster.node.peer.Received;
-import io.kvcluster.node.peer.UnreadableException;
+import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.version.Context;
 import io.kvcluster.node.version.Dot;
 import io.kvcluster.proto.peer.PeerMessage;
@@ -17,22 +17,22 @@ import org.jspecify.annotations.Nullable;
  * The first phase of a write at quorum or all. A majority reports its highest dot for the key, so that the new
  * timestamp exceeds that of every completed write.
  */
-final class VersionQuery implements ReplicaRound.Question {
+final class VersionQuery implements ReplicaRound.Request {
     private final QuorumWrite write;
-    private final Replication replication;
+    private final ReplicaSet replication;
     private final int needed;
     private final ReplicaRound round;
     private Context found = Context.EMPTY;
 
     VersionQuery(QuorumWrite write) {
         this.write = write;
-        this.replication = write.replication;
-        this.needed = write.quorums.asked().questioned();
+        this.replication = write.replicaSet;
+        this.needed = write.quorums.queried().versionQueryQuorum();
         this.round = new ReplicaRound(replication, this);
     }
 
     void start() {
-        round.need(needed);
+        round.start(needed);
         evaluate();
     }
 
@@ -41,78 +41,78 @@ final class VersionQuery implements ReplicaRound.Question {
     }
 
     @Override
-    public void ask(int replica) {
-        replication.trace().asked(replication.name(replica), OperationTrace.Step.VERSION_QUESTION);
+    public void sendTo(int replica) {
+        replication.trace().requested(replication.name(replica), OperationTrace.Step.VERSION_QUESTION);
         if (replica == replication.self()) {
             replication
                     .local()
-                    .question(write.key, replication.ring().epoch(), this::answered, why -> refused(replica, why));
+                    .queryVersion(write.key, replication.ring().epoch(), this::onVersion, why -> refused(replica, why));
         } else {
-            askPeer(replica);
+            queryPeer(replica);
         }
     }
 
-    private void askPeer(int replica) {
+    private void queryPeer(int replica) {
         PeerMessage.Builder message = replication
                 .message()
                 .setVersionQuestion(
                         VersionQuestion.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(write.key.bytes())));
-        write.askPeer(replica, message, new AnswerListener() {
+        write.sendToReplica(replica, message, new PeerResponseListener() {
             @Override
-            public void answered(PeerMessage answer) {
-                told(replica, answer.getVersionAnswer());
+            public void onResponse(PeerMessage answer) {
+                onPeerResponse(replica, answer.getVersionAnswer());
             }
 
             @Override
-            public void failed(PeerFailure why) {
-                refused(replica, Replication.toRefusal(why));
+            public void onFailure(PeerFailure why) {
+                refused(replica, ReplicaSet.toRefusal(why));
             }
         });
     }
 
-    private void told(int replica, VersionAnswer version) {
+    private void onPeerResponse(int replica, VersionAnswer version) {
         Dot greatest;
         try {
-            greatest = version.hasGreatest() ? Received.dot(version.getGreatest()) : null;
-        } catch (UnreadableException bad) {
+            greatest = version.hasGreatest() ? PeerValueDecoder.dot(version.getGreatest()) : null;
+        } catch (MalformedMessageException bad) {
             replication.unreadable(replica, bad);
             refused(replica, Refusal.CANNOT_SAY);
             return;
         }
-        answered(greatest);
+        onVersion(greatest);
     }
 
-    private void answered(@Nullable Dot greatest) {
+    private void onVersion(@Nullable Dot greatest) {
         if (greatest != null) {
             found = found.with(greatest);
         }
-        round.answered();
+        round.onResponse();
         evaluate();
     }
 
     private void refused(int replica, Refusal why) {
-        if (why == Refusal.OWNED && write.isBeforeStamp()) {
-            write.leaveToGroup();
+        if (why == Refusal.OWNED && write.isUnversioned()) {
+            write.redirectToLeader();
             return;
         }
-        if (Operation.isStale(why) && write.isBeforeStamp()) {
+        if (Operation.isStale(why) && write.isUnversioned()) {
             write.awaitRing();
         }
-        if (!write.isOver()) {
+        if (!write.isFinished()) {
             round.refused(replica);
             evaluate();
         }
     }
 
     private void evaluate() {
-        if (!write.isBeforeStamp()) {
+        if (!write.isUnversioned()) {
             return;
         }
         if (round.count() >= needed) {
             round.stop();
-            write.stampAbove(found);
-        } else if (round.hopeless() && !write.awaitsRing()) {
-            write.finish(replication.notEnough(needed, "respond to the version query"));
+            write.onVersionsQueried(found);
+        } else if (round.isHopeless() && !write.awaitsRing()) {
+            write.finish(replication.notEnoughReplicas(needed, "respond to the version query"));
         }
     }
 }

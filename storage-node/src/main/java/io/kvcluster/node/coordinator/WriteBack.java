@@ -2,8 +2,8 @@ package io.kvcluster.node.coordinator;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.peer.AnswerListener;
 import io.kvcluster.node.peer.PeerFailure;
+import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteBack {
     private final QuorumRead read;
-    private final Replication replication;
-    private final Quorums quorums;
+    private final ReplicaSet replication;
+    private final JointQuorum quorums;
     private final @Nullable KeyRecord record;
     private final long digest;
     private final long decidedMillis;
@@ -34,22 +34,22 @@ final class WriteBack {
 
     private boolean roundDue;
     private int rounds;
-    private final Quorums.Tally held;
-    private final Quorums.Tally outstanding;
+    private final JointQuorum.Tally held;
+    private final JointQuorum.Tally outstanding;
 
     /**
      * @param decidedMillis the HLC time at which expiry was evaluated; fixed, because a later evaluation could differ
      */
     WriteBack(QuorumRead read, @Nullable KeyRecord record, long decidedMillis) {
         this.read = read;
-        this.replication = read.replication;
+        this.replication = read.replicaSet;
         this.quorums = read.quorums;
         this.record = record;
         this.digest = record == null ? 0 : record.digest();
         this.decidedMillis = decidedMillis;
         this.replicas = replication.replicas().size();
-        this.held = new Quorums.Tally(replication);
-        this.outstanding = new Quorums.Tally(replication);
+        this.held = new JointQuorum.Tally(replication);
+        this.outstanding = new JointQuorum.Tally(replication);
     }
 
     /** Null if the key is absent. */
@@ -62,7 +62,7 @@ final class WriteBack {
     }
 
     /** Counts the replicas that returned exactly the merged record. */
-    int countHolders() {
+    int countUpToDate() {
         for (int replica = 0; replica < replicas; replica++) {
             if (!differed(replica)) {
                 holds(replica);
@@ -72,7 +72,7 @@ final class WriteBack {
     }
 
     private boolean differed(int replica) {
-        QuorumRead.Copy copy = read.copy(replica);
+        QuorumRead.ReplicaResponse copy = read.response(replica);
         return copy == null || copy.digest() != digest;
     }
 
@@ -87,41 +87,41 @@ final class WriteBack {
 
     void start() {
         send();
-        if (!read.isOver()) {
-            read.after(replication.node().settings().hedgeAfter(), this::sendToAll);
+        if (!read.isFinished()) {
+            read.after(replication.node().settings().hedgeAfterNanos(), this::sendToAll);
         }
     }
 
     private void send() {
-        KeyRecord lacking = record;
-        if (lacking == null || quorums.held(held)) {
-            read.answered(this);
+        KeyRecord merged = record;
+        if (merged == null || quorums.isWriteBackQuorum(held)) {
+            read.onWriteBackComplete(this);
             return;
         }
-        byte[] encoded = RecordCodec.encode(lacking);
-        sendAsNeeded(lacking, encoded, true);
-        sendAsNeeded(lacking, encoded, false);
-        if (quorums.lacks(held, outstanding) && !roundDue) {
+        byte[] encoded = RecordCodec.encode(merged);
+        sendAsNeeded(merged, encoded, true);
+        sendAsNeeded(merged, encoded, false);
+        if (quorums.needsWriteBack(held, outstanding) && !roundDue) {
             // All replicas were tried. Retry the failed ones until the deadline.
             roundDue = true;
-            read.after(ReplicaRound.waitBefore(rounds++, replication.node().settings()), this::nextRound);
+            read.after(ReplicaRound.backoffNanos(rounds++, replication.node().settings()), this::nextRound);
         }
     }
 
     /** @param answeredBefore send only to replicas that responded to the read, which are preferred */
-    private void sendAsNeeded(KeyRecord lacking, byte[] encoded, boolean answeredBefore) {
+    private void sendAsNeeded(KeyRecord merged, byte[] encoded, boolean answeredBefore) {
         for (int replica = 0; replica < replicas; replica++) {
             if (((holders | tried) & 1 << replica) == 0
-                    && (!answeredBefore || read.copy(replica) != null)
-                    && quorums.lacks(held, outstanding, replication, replica)) {
-                send(replica, lacking, encoded);
+                    && (!answeredBefore || read.response(replica) != null)
+                    && quorums.needsWriteBack(held, outstanding, replication, replica)) {
+                send(replica, merged, encoded);
             }
         }
     }
 
     private void nextRound() {
         roundDue = false;
-        if (!read.renewed()) {
+        if (!read.restartIfRingChanged()) {
             tried &= ~failed;
             failed = 0;
             send();
@@ -130,16 +130,16 @@ final class WriteBack {
 
     /** Hedges a slow write-back by sending to all remaining replicas. */
     private void sendToAll() {
-        KeyRecord lacking = record;
-        if (read.isOver() || lacking == null || quorums.held(held)) {
+        KeyRecord merged = record;
+        if (read.isFinished() || merged == null || quorums.isWriteBackQuorum(held)) {
             return;
         }
-        byte[] encoded = RecordCodec.encode(lacking);
+        byte[] encoded = RecordCodec.encode(merged);
         boolean others = false;
         for (int replica = 0; replica < replicas; replica++) {
             if (((holders | tried) & 1 << replica) == 0) {
                 others = true;
-                send(replica, lacking, encoded);
+                send(replica, merged, encoded);
             }
         }
         if (others) {
@@ -150,37 +150,37 @@ final class WriteBack {
     // --- after the response
 
     /** Repairs stale replicas in the background. */
-    void repairBehind() {
-        KeyRecord lacking = record;
-        if (lacking == null || held.all() == replicas) {
+    void repairInBackground() {
+        KeyRecord merged = record;
+        if (merged == null || held.all() == replicas) {
             return;
         }
         byte[] encoded = null;
         for (int replica = 0; replica < replicas; replica++) {
-            if (read.copy(replica) != null && (holders & 1 << replica) == 0) {
-                encoded = encoded == null ? RecordCodec.encode(lacking) : encoded;
-                send(replica, lacking, encoded);
+            if (read.response(replica) != null && (holders & 1 << replica) == 0) {
+                encoded = encoded == null ? RecordCodec.encode(merged) : encoded;
+                send(replica, merged, encoded);
             }
         }
     }
 
     // --- one replica
 
-    private void send(int replica, KeyRecord lacking, byte[] encoded) {
+    private void send(int replica, KeyRecord merged, byte[] encoded) {
         tried |= 1 << replica;
         outstanding.add(replica);
-        replication.trace().asked(replication.name(replica), OperationTrace.Step.WRITE_BACK);
+        replication.trace().requested(replication.name(replica), OperationTrace.Step.WRITE_BACK);
         if (replica == replication.self()) {
-            writeHere(replica, lacking, encoded);
+            writeLocally(replica, merged, encoded);
         } else {
-            writeThere(replica, encoded);
+            writeRemotely(replica, encoded);
         }
     }
 
-    private void writeHere(int replica, KeyRecord lacking, byte[] encoded) {
+    private void writeLocally(int replica, KeyRecord merged, byte[] encoded) {
         replication
                 .local()
-                .writeBack(read.key, lacking, encoded, replication.ring().epoch(), true, new WriteListener() {
+                .writeBack(read.key, merged, encoded, replication.ring().epoch(), true, new WriteListener() {
                     @Override
                     public void durable() {
                         written(replica);
@@ -193,7 +193,7 @@ final class WriteBack {
                 });
     }
 
-    private void writeThere(int replica, byte[] encoded) {
+    private void writeRemotely(int replica, byte[] encoded) {
         PeerMessage.Builder message = replication
                 .message()
                 .setWriteRequest(WriteRequest.newBuilder()
@@ -201,14 +201,14 @@ final class WriteBack {
                         .setRecord(UnsafeByteOperations.unsafeWrap(encoded))
                         .setWriteBack(true)
                         .setOfRead(true));
-        read.askPeer(replica, message, new AnswerListener() {
+        read.sendToReplica(replica, message, new PeerResponseListener() {
             @Override
-            public void answered(PeerMessage message) {
+            public void onResponse(PeerMessage message) {
                 written(replica);
             }
 
             @Override
-            public void failed(PeerFailure why) {
+            public void onFailure(PeerFailure why) {
                 notWritten(replica, why == PeerFailure.OWNED);
             }
         });
@@ -221,20 +221,20 @@ final class WriteBack {
             replication.node().events().readRepaired(1);
             replication.trace().repaired(replication.name(replica));
         }
-        if (!read.isOver() && quorums.held(held)) {
-            read.answered(this);
+        if (!read.isFinished() && quorums.isWriteBackQuorum(held)) {
+            read.onWriteBackComplete(this);
         }
     }
 
     /** @param owned the replica refused because the key is fenced or Raft-owned */
     private void notWritten(int replica, boolean owned) {
         outstanding.remove(replica);
-        if (owned && quorums.asked().writeBack()) {
-            read.leaveToGroup();
+        if (owned && quorums.queried().writeBack()) {
+            read.redirectToLeader();
             return;
         }
         failed |= 1 << replica;
-        if (quorums.asked().writeBack() && !read.renewed()) {
+        if (quorums.queried().writeBack() && !read.restartIfRingChanged()) {
             send();
         }
     }

@@ -17,7 +17,7 @@
  *
  * <p>{@link io.kvcluster.node.coordinator.StrongProtocol} and {@link
  * io.kvcluster.node.coordinator.SingleLeaderProtocol} send the command to the partition's Raft leader with a {@link
- * io.kvcluster.node.coordinator.LeaderOperation}.
+ * io.kvcluster.node.coordinator.LeaderRequest}.
  */
 @NullMarked
 package io.kvcluster.node.coordinator;

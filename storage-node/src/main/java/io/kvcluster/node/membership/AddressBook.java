@@ -27,9 +27,9 @@ public final class AddressBook {
     private static final Logger log = LoggerFactory.getLogger(AddressBook.class);
     public static final String FILE = "peers.json";
     /** Maximum number of address hints, equal to the maximum number of ring members. */
-    static final int HINTS = 1_024;
+    static final int MAX_HINTS = 1_024;
 
-    private static final int FILE_BYTES = 512 * 1024;
+    private static final int MAX_FILE_BYTES = 512 * 1024;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String ownStoreId;
@@ -44,7 +44,7 @@ public final class AddressBook {
     public AddressBook(String ownStoreId, Disk disk, Loop loop, Consumer<List<PeerTarget>> targets) {
         this.ownStoreId = ownStoreId;
         this.loop = loop;
-        this.file = new DurableFile(disk, FILE, FILE_BYTES);
+        this.file = new DurableFile(disk, FILE, MAX_FILE_BYTES);
         this.targets = targets;
     }
 
@@ -54,9 +54,9 @@ public final class AddressBook {
     public void open() {
         try {
             if (file.exists()) {
-                Map<String, String> kept = JSON.readValue(file.read(), new TypeReference<Map<String, String>>() {});
+                Map<String, String> stored = JSON.readValue(file.read(), new TypeReference<Map<String, String>>() {});
                 loop.post(() -> {
-                    hints.putAll(kept);
+                    hints.putAll(stored);
                     ownAddress = hints.getOrDefault(ownStoreId, "");
                 });
             }
@@ -66,28 +66,28 @@ public final class AddressBook {
     }
 
     /** Applies a newly adopted ring. Call on the loop. */
-    public void adopted(Ring now) {
+    public void onRingAdopted(Ring now) {
         ring = now;
         // Remove the hints of departed stores only here, because hints arrive before the ring that adds their stores.
         if (hints.keySet().removeIf(storeId -> now.member(storeId).isEmpty())) {
-            keep();
+            persist();
         }
-        tell();
+        publishTargets();
     }
 
     /** Merges address hints, keyed by store ID. Hints for other stores are kept. Thread-safe. */
-    public void hint(Map<String, String> newer) {
+    public void updateHints(Map<String, String> newer) {
         Map<String, String> copy = new TreeMap<>(newer);
         loop.post(() -> {
             Map<String, String> before = new TreeMap<>(hints);
             hints.putAll(copy);
-            while (hints.size() > HINTS) {
+            while (hints.size() > MAX_HINTS) {
                 hints.remove(hints.keySet().iterator().next());
             }
             if (!hints.equals(before)) {
                 ownAddress = hints.getOrDefault(ownStoreId, "");
-                keep();
-                tell();
+                persist();
+                publishTargets();
             }
         });
     }
@@ -97,7 +97,7 @@ public final class AddressBook {
         return ownAddress;
     }
 
-    private void keep() {
+    private void persist() {
         try {
             file.replace(JSON.writeValueAsString(hints));
         } catch (JsonProcessingException bug) {
@@ -107,7 +107,7 @@ public final class AddressBook {
         }
     }
 
-    private void tell() {
+    private void publishTargets() {
         Ring now = ring;
         if (now == null) {
             return;

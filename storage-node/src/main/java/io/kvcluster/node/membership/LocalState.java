@@ -1,6 +1,6 @@
 package io.kvcluster.node.membership;
 
-import io.kvcluster.node.peer.LocalStore;
+import io.kvcluster.node.peer.LocalStoreInfo;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -8,14 +8,14 @@ import java.util.function.LongSupplier;
  * The state that this node reports to other members in Hellos and heartbeats. Other packages publish their values here,
  * so that the peer network can be constructed before them. Thread-safe.
  */
-public final class LocalState implements LocalStore {
+public final class LocalState implements LocalStoreInfo {
     private final String name;
     private final String address;
     private final ClusterIdentity identity;
     private final LongSupplier durableLsn;
     private final BooleanSupplier ready;
     private final BooleanSupplier diskFull;
-    private volatile long gaveUpTo;
+    private volatile long drainedEpoch;
     private volatile int protocolMin = 1;
 
     /**
@@ -44,13 +44,13 @@ public final class LocalState implements LocalStore {
      *
      * @param epoch 0 if unknown
      */
-    public void publishGaveUpTo(long epoch) {
-        gaveUpTo = epoch;
+    public void publishDrainedEpoch(long epoch) {
+        drainedEpoch = epoch;
     }
 
     /** Sets the minimum protocol version. Peers that support only older versions are rejected from now on. */
-    public void requireProtocol(int least) {
-        protocolMin = least;
+    public void requireProtocol(int minimum) {
+        protocolMin = minimum;
     }
 
     @Override
@@ -94,8 +94,8 @@ public final class LocalState implements LocalStore {
     }
 
     @Override
-    public long gaveUpTo() {
-        return gaveUpTo;
+    public long drainedEpoch() {
+        return drainedEpoch;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.kvcluster.node.membership;
 
-import io.kvcluster.node.peer.LocalStore;
+import io.kvcluster.node.peer.LocalStoreInfo;
 import io.kvcluster.node.peer.PeerReport;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.proto.admin.PeerView;
@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Combines the ring with peer liveness into this node's view of the members. Thread-safe. */
 public final class Members {
-    private final LocalStore self;
+    private final LocalStoreInfo self;
     private final RingKeeper keeper;
     private final Supplier<List<PeerReport>> peers;
     private final Supplier<String> ownAddress;
     private final Clock clock;
     private final long startedMillis;
-    private volatile @Nullable Shares shares;
+    private volatile @Nullable PartitionCounts partitionCounts;
 
     /**
      * @param peers supplies the reports of the peer network
      * @param ownAddress supplies this node's current address; if it is empty, the ring's address is used
      */
     public Members(
-            LocalStore self,
+            LocalStoreInfo self,
             RingKeeper keeper,
             Supplier<List<PeerReport>> peers,
             Supplier<String> ownAddress,
@@ -52,23 +52,23 @@ public final class Members {
             return List.of();
         }
         Map<String, PeerReport> reports = reports();
-        Shares counted = sharesOf(ring);
-        return views(ring.members(), reports, ring, counted);
+        PartitionCounts counts = partitionCountsOf(ring);
+        return views(ring.members(), reports, ring, counts);
     }
 
     /** Returns a partition's replicas and, during a move, its target replicas. */
     public GetMappingResponse mapping(Ring ring, int partition) {
         Map<String, PeerReport> reports = reports();
-        Shares counted = sharesOf(ring);
+        PartitionCounts counts = partitionCountsOf(ring);
         GetMappingResponse.Builder mapping = GetMappingResponse.newBuilder()
                 .setPartition(partition)
                 .setRingEpoch(ring.epoch())
-                .addAllReplicas(views(ring.replicas(partition), reports, ring, counted));
+                .addAllReplicas(views(ring.replicas(partition), reports, ring, counts));
         if (ring.moves(partition)) {
             mapping.setMove(MovingTo.newBuilder()
                     .setPhase(ring.move(partition).getPhase().name())
                     .setCopyEpoch(ring.copyEpoch(partition))
-                    .addAllReplicas(views(ring.target(partition), reports, ring, counted)));
+                    .addAllReplicas(views(ring.target(partition), reports, ring, counts)));
         }
         return mapping.build();
     }
@@ -89,21 +89,22 @@ public final class Members {
         return peers.get().stream().collect(Collectors.toMap(PeerReport::storeId, Function.identity()));
     }
 
-    private List<NodeView> views(List<Member> members, Map<String, PeerReport> reports, Ring ring, Shares counted) {
+    private List<NodeView> views(
+            List<Member> members, Map<String, PeerReport> reports, Ring ring, PartitionCounts counts) {
         return members.stream()
-                .map(member -> view(member, reports.get(member.getStoreId()), ring, counted))
+                .map(member -> view(member, reports.get(member.getStoreId()), ring, counts))
                 .toList();
     }
 
-    private NodeView view(Member member, @Nullable PeerReport report, Ring ring, Shares counted) {
+    private NodeView view(Member member, @Nullable PeerReport report, Ring ring, PartitionCounts counts) {
         NodeView.Builder view = NodeView.newBuilder()
                 .setName(member.getName())
                 .setStoreId(member.getStoreId())
                 .setZone(member.getZone())
                 .setAddress(member.getAddress())
                 .setState(member.getState().name())
-                .setPartitions(counted.partitions().getOrDefault(member.getStoreId(), 0))
-                .setPrimaryPartitions(counted.primaries().getOrDefault(member.getStoreId(), 0));
+                .setPartitions(counts.partitions().getOrDefault(member.getStoreId(), 0))
+                .setPrimaryPartitions(counts.primaries().getOrDefault(member.getStoreId(), 0));
         if (member.getStoreId().equals(self.storeId())) {
             String own = ownAddress.get();
             if (!own.isEmpty()) {
@@ -123,23 +124,23 @@ public final class Members {
         }
         return view.setUp(report.up())
                 .setSinceEpochMillis(report.sinceMillis())
-                .setLastHeartbeatEpochMillis(report.lastHeardMillis())
+                .setLastHeartbeatEpochMillis(report.lastReceivedMillis())
                 .setRingEpoch(report.ringEpoch())
                 .build();
     }
 
     /** Returns the partition counts per member, cached for each ring. */
-    private Shares sharesOf(Ring ring) {
-        Shares known = shares;
+    private PartitionCounts partitionCountsOf(Ring ring) {
+        PartitionCounts known = partitionCounts;
         if (known == null || !known.ring().equals(ring)) {
-            known = Shares.of(ring);
-            shares = known;
+            known = PartitionCounts.of(ring);
+            partitionCounts = known;
         }
         return known;
     }
 
-    private record Shares(Ring ring, Map<String, Integer> partitions, Map<String, Integer> primaries) {
-        static Shares of(Ring ring) {
+    private record PartitionCounts(Ring ring, Map<String, Integer> partitions, Map<String, Integer> primaries) {
+        static PartitionCounts of(Ring ring) {
             Map<String, Integer> partitions = new HashMap<>();
             Map<String, Integer> primaries = new HashMap<>();
             for (int p = 0; p < ring.partitions(); p++) {
@@ -148,7 +149,7 @@ public final class Members {
                     partitions.merge(replica.getStoreId(), 1, Integer::sum);
                 }
             }
-            return new Shares(ring, Map.copyOf(partitions), Map.copyOf(primaries));
+            return new PartitionCounts(ring, Map.copyOf(partitions), Map.copyOf(primaries));
         }
     }
 }

@@ -9,11 +9,11 @@ public sealed interface Membership {
     record Member() implements Membership {}
 
     /** A ring omits or excludes this store, which therefore serves no requests. The reason is human-readable. */
-    record NotNamed(String why) implements Membership {}
+    record NotInRing(String reason) implements Membership {}
 
     /**
      * Two different rings with the same epoch have been seen. The store keeps serving with its current ring, and an
      * administrator must investigate.
      */
-    record Forked(String why) implements Membership {}
+    record Forked(String reason) implements Membership {}
 }

@@ -20,7 +20,7 @@ public final class MountedRing {
     private final Source source;
     private final RingKeeper keeper;
     private final Loop loop;
-    private final Duration every;
+    private final Duration pollInterval;
     private String lastRead = "";
     private String lastProblem = "";
 
@@ -35,11 +35,11 @@ public final class MountedRing {
     }
 
     /** @param loop the {@link RingKeeper}'s loop, which may block */
-    public MountedRing(Source source, RingKeeper keeper, Loop loop, Duration every) {
+    public MountedRing(Source source, RingKeeper keeper, Loop loop, Duration pollInterval) {
         this.source = source;
         this.keeper = keeper;
         this.loop = loop;
-        this.every = every;
+        this.pollInterval = pollInterval;
     }
 
     /** The file's ring, for {@link RingKeeper#open(Optional)}. Blocks. Empty if there is no valid one; polling logs the reason. */
@@ -60,11 +60,11 @@ public final class MountedRing {
     }
 
     private void poll() {
-        loop.after(every.toNanos(), this::poll);
+        loop.schedule(pollInterval.toNanos(), this::poll);
         try {
             source.read().filter(text -> !text.equals(lastRead)).ifPresent(this::offer);
         } catch (IOException failed) {
-            problem("failed to read it: " + failed.getMessage());
+            logProblem("failed to read it: " + failed.getMessage());
         }
     }
 
@@ -72,22 +72,22 @@ public final class MountedRing {
         switch (RingJson.read(text)) {
             case RingCheck.Invalid invalid -> {
                 lastRead = text;
-                problem(invalid.message());
+                logProblem(invalid.message());
             }
             case RingCheck.Valid(Ring ring) ->
                 keeper.offer(ring.table(), "the mounted file", decision -> {
                     // If the store was not ready or its disk was full, offer the same content again.
-                    boolean again = decision instanceof RingDecision.Refused(RingDecision.Cause cause, String why)
+                    boolean retry = decision instanceof RingDecision.Refused(RingDecision.Cause cause, String why)
                             && cause == RingDecision.Cause.NOT_READY;
-                    lastRead = again ? "" : text;
+                    lastRead = retry ? "" : text;
                 });
         }
     }
 
-    private void problem(String what) {
-        if (!what.equals(lastProblem)) {
-            lastProblem = what;
-            log.warn("Ignoring the mounted ring file: {}", what);
+    private void logProblem(String problem) {
+        if (!problem.equals(lastProblem)) {
+            lastProblem = problem;
+            log.warn("Ignoring the mounted ring file: {}", problem);
         }
     }
 }

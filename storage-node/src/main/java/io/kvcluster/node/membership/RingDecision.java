@@ -8,9 +8,9 @@ public sealed interface RingDecision {
     record Adopted(Ring ring) implements RingDecision {}
 
     /** The ring is already the current ring. */
-    record Known(Ring ring) implements RingDecision {}
+    record AlreadyCurrent(Ring ring) implements RingDecision {}
 
-    record Refused(Cause cause, String why) implements RingDecision {}
+    record Refused(Cause cause, String reason) implements RingDecision {}
 
     enum Cause {
         /** The current ring is newer. */

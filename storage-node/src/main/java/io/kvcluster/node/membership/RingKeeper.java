@@ -1,10 +1,10 @@
 package io.kvcluster.node.membership;
 
 import io.kvcluster.node.membership.RingDecision.Adopted;
+import io.kvcluster.node.membership.RingDecision.AlreadyCurrent;
 import io.kvcluster.node.membership.RingDecision.Cause;
-import io.kvcluster.node.membership.RingDecision.Known;
 import io.kvcluster.node.membership.RingDecision.Refused;
-import io.kvcluster.node.peer.RingExchange;
+import io.kvcluster.node.peer.RingSource;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.ring.Member;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Owns this node's ring. One loop validates the rings from all sources (ADR 2), persists an accepted ring before
  * publishing it, and notifies listeners in epoch order. That loop may block on disk I/O and must not be a core loop.
  */
-public final class RingKeeper implements RingExchange {
+public final class RingKeeper implements RingSource {
     private static final Logger log = LoggerFactory.getLogger(RingKeeper.class);
     public static final String FILE = "ring.json";
 
@@ -39,13 +39,13 @@ public final class RingKeeper implements RingExchange {
     private volatile @Nullable Ring current;
     private volatile Membership membership = new Membership.Waiting();
 
-    private volatile @Nullable String exclusion;
+    private volatile @Nullable String exclusionReason;
 
     /** Until this is set, offered rings are rejected as NOT_READY. Accessed only on the loop. */
     private boolean open;
 
     /** Hash of the last counted fork, so that repeated heartbeats count it only once. Accessed only on the loop. */
-    private String countedFork = "";
+    private String lastForkHash = "";
 
     private record Listener(Loop loop, Consumer<Ring> adopted) {}
 
@@ -72,17 +72,17 @@ public final class RingKeeper implements RingExchange {
      * a forced recovery excluded while it was down therefore never serves under its old ring.
      */
     public void open(Optional<Ring> mounted) throws IOException {
-        Optional<Ring> kept = file.exists() ? Optional.of(parse(file.read())) : Optional.empty();
+        Optional<Ring> stored = file.exists() ? Optional.of(parse(file.read())) : Optional.empty();
         loop.post(() -> {
             open = true;
-            kept.ifPresent(ring -> resume(ring, mounted));
+            stored.ifPresent(ring -> resume(ring, mounted));
         });
     }
 
-    private void resume(Ring kept, Optional<Ring> mounted) {
-        Optional<Ring> newer = mounted.filter(ring -> EpochRule.judge(kept, ring) instanceof EpochRule.Accept);
-        if (newer.isEmpty() || !(judgeOwnEntry(newer.get(), true, "the mounted file") instanceof Adopted)) {
-            publish(kept);
+    private void resume(Ring stored, Optional<Ring> mounted) {
+        Optional<Ring> newer = mounted.filter(ring -> EpochRule.evaluate(stored, ring) instanceof EpochRule.Accept);
+        if (newer.isEmpty() || !(validateOwnEntry(newer.get(), true, "the mounted file") instanceof Adopted)) {
+            publish(stored);
         }
     }
 
@@ -107,8 +107,8 @@ public final class RingKeeper implements RingExchange {
     /**
      * Returns the reason and remedy if a forced recovery excluded this store, otherwise null. Never reset. Thread-safe.
      */
-    public @Nullable String exclusion() {
-        return exclusion;
+    public @Nullable String exclusionReason() {
+        return exclusionReason;
     }
 
     /**
@@ -117,7 +117,7 @@ public final class RingKeeper implements RingExchange {
      */
     public @Nullable Ring currentUnlessExcluded() {
         Ring ring = current; // Read the ring first: the exclusion is set before its ring is published.
-        return exclusion == null ? ring : null;
+        return exclusionReason == null ? ring : null;
     }
 
     /** Thread-safe. */
@@ -134,13 +134,13 @@ public final class RingKeeper implements RingExchange {
      * Registers a listener that is called on the given loop with the current ring, if any, and then with each adopted
      * ring in order.
      */
-    public void listen(Loop on, Consumer<Ring> adopted) {
+    public void listen(Loop listenerLoop, Consumer<Ring> adopted) {
         loop.post(() -> {
-            Listener listener = new Listener(on, adopted);
+            Listener listener = new Listener(listenerLoop, adopted);
             listeners.add(listener);
             Ring now = current;
             if (now != null) {
-                on.post(() -> adopted.accept(now));
+                listenerLoop.post(() -> adopted.accept(now));
             }
         });
     }
@@ -149,15 +149,15 @@ public final class RingKeeper implements RingExchange {
      * Registers a listener that is called on the given loop with the current membership state and with each change. The
      * listener is responsible for retiring a store that is not in the ring.
      */
-    public void listenMembership(Loop on, Consumer<Membership> changed) {
+    public void listenMembership(Loop listenerLoop, Consumer<Membership> changed) {
         loop.post(() -> {
-            membershipListeners.add(now -> on.post(() -> changed.accept(now)));
+            membershipListeners.add(now -> listenerLoop.post(() -> changed.accept(now)));
             Membership now = membership;
-            on.post(() -> changed.accept(now));
+            listenerLoop.post(() -> changed.accept(now));
         });
     }
 
-    private void enter(Membership now) {
+    private void setMembership(Membership now) {
         if (!now.equals(membership)) {
             membership = now;
             membershipListeners.forEach(listener -> listener.accept(now));
@@ -180,52 +180,52 @@ public final class RingKeeper implements RingExchange {
         }
         RingDecision decision = switch (Ring.of(table)) {
             case RingCheck.Invalid invalid -> new Refused(Cause.INVALID, invalid.message());
-            case RingCheck.Valid(Ring candidate) -> judge(candidate, source);
+            case RingCheck.Valid(Ring candidate) -> validate(candidate, source);
         };
-        if (decision instanceof Refused(Cause cause, String why) && cause != Cause.OLDER) {
-            log.warn("Rejected ring of epoch {} from {}: {}: {}", table.getEpoch(), source, cause, why);
+        if (decision instanceof Refused(Cause cause, String reason) && cause != Cause.OLDER) {
+            log.warn("Rejected ring of epoch {} from {}: {}: {}", table.getEpoch(), source, cause, reason);
         }
         return decision;
     }
 
-    private RingDecision judge(Ring candidate, String source) {
-        return switch (EpochRule.judge(current, identity.clusterId(), candidate)) {
-            case EpochRule.Accept() -> judgeOwnEntry(candidate, current != null, source);
-            case EpochRule.Same() -> new Known(candidate);
+    private RingDecision validate(Ring candidate, String source) {
+        return switch (EpochRule.evaluate(current, identity.clusterId(), candidate)) {
+            case EpochRule.Accept() -> validateOwnEntry(candidate, current != null, source);
+            case EpochRule.Same() -> new AlreadyCurrent(candidate);
             case EpochRule.Older(long epoch) ->
                 new Refused(Cause.OLDER, "epoch " + candidate.epoch() + " is older than the current epoch " + epoch);
-            case EpochRule.Fork(String why) -> {
-                fork(candidate.hash(), why);
-                yield new Refused(Cause.FORK, why);
+            case EpochRule.Fork(String reason) -> {
+                recordFork(candidate.hash(), reason);
+                yield new Refused(Cause.FORK, reason);
             }
-            case EpochRule.OtherCluster(String why) -> new Refused(Cause.OTHER_CLUSTER, why);
-            case EpochRule.Incompatible(String why) -> new Refused(Cause.INVALID, why);
+            case EpochRule.OtherCluster(String reason) -> new Refused(Cause.OTHER_CLUSTER, reason);
+            case EpochRule.Incompatible(String reason) -> new Refused(Cause.INVALID, reason);
         };
     }
 
-    private RingDecision judgeOwnEntry(Ring candidate, boolean wasMember, String source) {
+    private RingDecision validateOwnEntry(Ring candidate, boolean wasMember, String source) {
         // Check before writing the ring: a full disk must not keep an excluded store in service.
-        if (noteExclusion(candidate)) {
-            return keep(candidate, source);
+        if (checkExclusion(candidate)) {
+            return persistAndPublish(candidate, source);
         }
         Optional<Member> own = candidate.member(identity.storeId());
         // A former member keeps adopting rings, because they list the stores to which it must drain its data.
         if (own.isEmpty() && !wasMember) {
-            String why = "the ring of epoch " + candidate.epoch() + " does not list store " + identity.storeId();
-            enter(new Membership.NotNamed(why));
-            return new Refused(Cause.NOT_NAMED, why);
+            String reason = "the ring of epoch " + candidate.epoch() + " does not list store " + identity.storeId();
+            setMembership(new Membership.NotInRing(reason));
+            return new Refused(Cause.NOT_NAMED, reason);
         }
         if (own.isPresent() && own.get().getIncarnation() > identity.incarnation()) {
-            String why = "the ring lists store " + identity.storeId() + " with incarnation "
+            String reason = "the ring lists store " + identity.storeId() + " with incarnation "
                     + own.get().getIncarnation() + ", but the data directory has incarnation " + identity.incarnation()
                     + ": a restored volume must become a new store";
-            enter(new Membership.NotNamed(why));
-            return new Refused(Cause.INVALID, why);
+            setMembership(new Membership.NotInRing(reason));
+            return new Refused(Cause.INVALID, reason);
         }
-        return keep(candidate, source);
+        return persistAndPublish(candidate, source);
     }
 
-    private RingDecision keep(Ring candidate, String source) {
+    private RingDecision persistAndPublish(Ring candidate, String source) {
         try {
             if (identity.clusterId().isEmpty()) {
                 identity.adopt(candidate.clusterId());
@@ -240,25 +240,25 @@ public final class RingKeeper implements RingExchange {
     }
 
     /** Returns whether this store is excluded, by this ring or an earlier one. */
-    private boolean noteExclusion(Ring ring) {
-        if (exclusion == null && ring.isExcluded(identity.storeId())) {
-            String why = "a forced recovery excluded store " + identity.storeId()
+    private boolean checkExclusion(Ring ring) {
+        if (exclusionReason == null && ring.isExcluded(identity.storeId())) {
+            String reason = "a forced recovery excluded store " + identity.storeId()
                     + " from the cluster; delete this pod and its PersistentVolumeClaim so that it rejoins with an empty store";
-            exclusion = why;
-            log.error("event=store-excluded epoch={} message=\"{}\"", ring.epoch(), why);
-            enter(new Membership.NotNamed(why));
+            exclusionReason = reason;
+            log.error("event=store-excluded epoch={} message=\"{}\"", ring.epoch(), reason);
+            setMembership(new Membership.NotInRing(reason));
         }
-        return exclusion != null;
+        return exclusionReason != null;
     }
 
     private void publish(Ring ring) {
-        boolean excluded = noteExclusion(ring);
+        boolean excluded = checkExclusion(ring);
         current = ring;
         if (!excluded) {
-            enter(
+            setMembership(
                     ring.member(identity.storeId()).isPresent()
                             ? new Membership.Member()
-                            : new Membership.NotNamed("the ring of epoch " + ring.epoch() + " no longer lists store "
+                            : new Membership.NotInRing("the ring of epoch " + ring.epoch() + " no longer lists store "
                                     + identity.storeId()));
         }
         for (Listener listener : listeners) {
@@ -266,16 +266,16 @@ public final class RingKeeper implements RingExchange {
         }
     }
 
-    private void fork(String otherHash, String why) {
-        if (countedFork.equals(otherHash)) {
+    private void recordFork(String otherHash, String reason) {
+        if (lastForkHash.equals(otherHash)) {
             return;
         }
-        countedFork = otherHash;
+        lastForkHash = otherHash;
         forks.increment();
         if (membership instanceof Membership.Member) {
-            enter(new Membership.Forked(why));
+            setMembership(new Membership.Forked(reason));
         }
-        log.error("RING FORK: {}", why);
+        log.error("RING FORK: {}", reason);
     }
 
     // --- callbacks from the peer network
@@ -289,20 +289,20 @@ public final class RingKeeper implements RingExchange {
     @Override
     public boolean isSeparatedFrom(String storeId) {
         Ring now = current;
-        return exclusion != null || (now != null && now.isExcluded(storeId));
+        return exclusionReason != null || (now != null && now.isExcluded(storeId));
     }
 
     @Override
-    public void offered(String fromStoreId, RingTable table) {
+    public void onRingReceived(String fromStoreId, RingTable table) {
         offer(table, "store " + fromStoreId, decision -> {});
     }
 
     @Override
-    public void observed(String storeId, long epoch, String hash) {
+    public void onRingReported(String storeId, long epoch, String hash) {
         loop.post(() -> {
             Ring now = current;
             if (now != null && now.epoch() == epoch && !now.hash().equals(hash)) {
-                fork(
+                recordFork(
                         hash,
                         "store " + storeId + " has a different ring for epoch " + epoch + ": its hash is " + hash
                                 + ", the local hash is " + now.hash());

@@ -19,8 +19,8 @@ final class AcceptedLink extends GrpcLink {
         this.remoteAddress = remoteHost(call.getAttributes(), "");
     }
 
-    ServerCall.Listener<PeerFrame> open(Transport.Listener<PeerFrame> owner) {
-        listener(owner);
+    ServerCall.Listener<PeerFrame> open(Transport.Listener<PeerFrame> listener) {
+        setListener(listener);
         onEventLoop(this::callOpened);
         call.request(1);
         return new ServerCall.Listener<>() {
@@ -44,20 +44,20 @@ final class AcceptedLink extends GrpcLink {
 
             @Override
             public void onCancel() {
-                ended("cancelled by the peer, or the connection was lost");
+                onCallEnded("cancelled by the peer, or the connection was lost");
             }
 
             @Override
             public void onComplete() {
-                ended("closed");
+                onCallEnded("closed");
             }
         };
     }
 
-    private void ended(String why) {
+    private void onCallEnded(String reason) {
         onEventLoop(() -> {
             callEnded = true;
-            callClosed(why);
+            callClosed(reason);
         });
     }
 
@@ -78,12 +78,12 @@ final class AcceptedLink extends GrpcLink {
      * first.
      */
     @Override
-    public void close(String why) {
-        afterTurn(() -> {
+    public void close(String reason) {
+        runAfterIteration(() -> {
             if (!callEnded) {
                 callEnded = true;
-                call.close(Status.ABORTED.withDescription(why), new Metadata());
-                callClosed(why);
+                call.close(Status.ABORTED.withDescription(reason), new Metadata());
+                callClosed(reason);
             }
         });
     }

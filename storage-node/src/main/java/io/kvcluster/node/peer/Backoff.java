@@ -10,7 +10,7 @@ final class Backoff {
     private final long minNanos;
     private final long maxNanos;
     private final RandomGenerator random;
-    private int tries;
+    private int attempts;
 
     Backoff(long minNanos, long maxNanos, RandomGenerator random) {
         this.minNanos = minNanos;
@@ -19,16 +19,16 @@ final class Backoff {
     }
 
     long nextNanos() {
-        long wait = Math.min(maxNanos, minNanos << Math.min(tries, 20));
-        tries++;
+        long wait = Math.min(maxNanos, minNanos << Math.min(attempts, 20));
+        attempts++;
         return wait / 2 + random.nextLong(wait / 2 + 1);
     }
 
-    int tries() {
-        return tries;
+    int attempts() {
+        return attempts;
     }
 
     void reset() {
-        tries = 0;
+        attempts = 0;
     }
 }

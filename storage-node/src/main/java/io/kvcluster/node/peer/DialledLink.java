@@ -14,7 +14,7 @@ final class DialledLink extends GrpcLink {
     private final ManagedChannel channel;
     private final ClientCall<PeerFrame, PeerFrame> call;
     private final String address;
-    private volatile String presentAddress;
+    private volatile String resolvedAddress;
     private boolean callEnded;
 
     DialledLink(
@@ -27,8 +27,8 @@ final class DialledLink extends GrpcLink {
         this.channel = channel;
         this.call = call;
         this.address = address;
-        this.presentAddress = address;
-        listener(owner);
+        this.resolvedAddress = address;
+        setListener(owner);
     }
 
     void start() {
@@ -37,7 +37,7 @@ final class DialledLink extends GrpcLink {
                     @Override
                     public void onHeaders(Metadata headers) {
                         if (!HostAndPort.fromString(address).hasPort()) {
-                            presentAddress = remoteHost(call.getAttributes(), address);
+                            resolvedAddress = remoteHost(call.getAttributes(), address);
                         }
                         onEventLoop(DialledLink.this::callOpened);
                     }
@@ -57,7 +57,7 @@ final class DialledLink extends GrpcLink {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        onEventLoop(() -> end(describe(status)));
+                        onEventLoop(() -> onCallEnded(describe(status)));
                     }
                 },
                 new Metadata());
@@ -72,9 +72,9 @@ final class DialledLink extends GrpcLink {
         };
     }
 
-    private void end(String why) {
+    private void onCallEnded(String reason) {
         callEnded = true;
-        callClosed(why);
+        callClosed(reason);
         channel.shutdownNow();
     }
 
@@ -91,11 +91,11 @@ final class DialledLink extends GrpcLink {
     }
 
     @Override
-    public void close(String why) {
-        afterTurn(() -> {
+    public void close(String reason) {
+        runAfterIteration(() -> {
             if (!callEnded) {
-                call.cancel(why, null);
-                end(why);
+                call.cancel(reason, null);
+                onCallEnded(reason);
             }
         });
     }
@@ -106,7 +106,7 @@ final class DialledLink extends GrpcLink {
     }
 
     @Override
-    public String presentAddress() {
-        return presentAddress;
+    public String resolvedAddress() {
+        return resolvedAddress;
     }
 }

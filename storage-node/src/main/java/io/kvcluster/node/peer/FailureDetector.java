@@ -15,14 +15,14 @@ final class FailureDetector {
     private static final int CHECKS_PER_HEARTBEAT = 5;
 
     private final PeerConfig config;
-    private final PeerWiring wiring;
+    private final PeerContext wiring;
     private final PeerTable peers;
-    private final Links links;
+    private final LinkManager links;
     private int checks;
     private boolean diskFull;
     private Loop.@Nullable Timer timer;
 
-    FailureDetector(PeerConfig config, PeerWiring wiring, PeerTable peers, Links links) {
+    FailureDetector(PeerConfig config, PeerContext wiring, PeerTable peers, LinkManager links) {
         this.config = config;
         this.wiring = wiring;
         this.peers = peers;
@@ -30,7 +30,7 @@ final class FailureDetector {
     }
 
     void start() {
-        timer = wiring.loop().after(config.heartbeat().toNanos() / CHECKS_PER_HEARTBEAT, this::check);
+        timer = wiring.loop().schedule(config.heartbeat().toNanos() / CHECKS_PER_HEARTBEAT, this::check);
     }
 
     void stop() {
@@ -44,21 +44,21 @@ final class FailureDetector {
         start();
         long now = wiring.clock().nanos();
         for (Peer peer : peers.all()) {
-            long silentNanos = now - peer.heardNanos;
+            long silentNanos = now - peer.lastReceivedNanos;
             if (peer.up && silentNanos >= config.suspectAfter().toNanos()) {
                 markDown(peer, silentNanos);
             } else if (!peer.up
-                    && peer.everHeard
+                    && peer.everReceived
                     && silentNanos < config.suspectAfter().toNanos()) {
                 links.markUp(peer);
             }
         }
         links.closeSilent(now);
-        links.clocks().look(peers.all());
+        links.clockMonitor().compareClocks(peers.all());
         checks = (checks + 1) % CHECKS_PER_HEARTBEAT;
         if (checks == 0 || wiring.self().diskFull() != diskFull) {
             diskFull = wiring.self().diskFull();
-            beat();
+            sendHeartbeats();
         }
     }
 
@@ -73,10 +73,10 @@ final class FailureDetector {
      * Sends a heartbeat to every linked peer. Called periodically, and immediately when the heartbeat's content
      * changes.
      */
-    void beat() {
-        PeerMessage message = heartbeat(wiring);
+    void sendHeartbeats() {
+        PeerMessage message = buildHeartbeat(wiring);
         for (Peer peer : peers.all()) {
-            Session session = peer.foreground.established;
+            LinkSession session = peer.foreground.established;
             // Skip a peer that is not reading, or its outbox would grow without limit.
             if (session != null && !session.isClosed() && session.queued() < config.queueMessages()) {
                 session.offerSystem(message);
@@ -84,8 +84,8 @@ final class FailureDetector {
         }
     }
 
-    static PeerMessage heartbeat(PeerWiring wiring) {
-        LocalStore self = wiring.self();
+    static PeerMessage buildHeartbeat(PeerContext wiring) {
+        LocalStoreInfo self = wiring.self();
         RingTable ring = wiring.rings().table();
         return PeerMessage.newBuilder()
                 .setEpoch(ring == null ? 0 : ring.getEpoch())
@@ -95,7 +95,7 @@ final class FailureDetector {
                         .setDurableLsn(self.durableLsn())
                         .setIncarnation(self.incarnation())
                         .setReady(self.ready())
-                        .setGaveUpTo(self.gaveUpTo())
+                        .setGaveUpTo(self.drainedEpoch())
                         .setDiskFull(self.diskFull())
                         .setClockEpochMillis(wiring.clock().wallMillis()))
                 .build();

@@ -14,7 +14,7 @@ import java.io.IOException;
  * to reduce allocation.
  */
 final class FrameParser extends AbstractParser<PeerFrame> {
-    /** Not shared with {@link Envelopes}: parsing leaves nested body builders behind, which are slow to clear. */
+    /** Not shared with {@link PeerMessageBuilders}: parsing leaves nested body builders behind, which are slow to clear. */
     private static final ThreadLocal<PeerMessage.Builder> BUILDER = ThreadLocal.withInitial(PeerMessage::newBuilder);
 
     private static final int HLC = PeerFrame.HLC_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED64;

@@ -18,51 +18,51 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
      * Number of times that a flush is requeued: once for the operations read from the sockets, and once for their
      * batched follow-up work, the ReadIndex request.
      */
-    private static final int PASSES_OF_A_TURN = 2;
+    private static final int FLUSH_DEFERRALS = 2;
 
     private final EventLoop eventLoop;
     private final Runnable readyTask = this::callReady;
     private final AtomicInteger queuedCallbacks = new AtomicInteger();
     private Transport.@Nullable Listener<PeerFrame> listener;
     private boolean opened;
-    private boolean ended;
+    private boolean closed;
 
     GrpcLink(EventLoop eventLoop) {
         this.eventLoop = eventLoop;
     }
 
     /** Sets the listener. Must be called before the first callback. */
-    void listener(Transport.Listener<PeerFrame> owner) {
+    void setListener(Transport.Listener<PeerFrame> owner) {
         listener = owner;
     }
 
     /** Returns the remote IP address of a started call, or the fallback if it is unknown. */
-    static String remoteHost(Attributes ofCall, String otherwise) {
-        return ofCall.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+    static String remoteHost(Attributes attributes, String fallback) {
+        return attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
                 ? remote.getAddress().getHostAddress()
-                : otherwise;
+                : fallback;
     }
 
     @Override
     public void wake() {
-        afterTurn(readyTask);
+        runAfterIteration(readyTask);
     }
 
     /**
      * Runs a task after the loop's other tasks, so that all messages of one event-loop iteration share one frame and
      * one socket write (ADR 8). Tasks passed to this method keep their order.
      */
-    void afterTurn(Runnable task) {
-        after(PASSES_OF_A_TURN, task);
+    void runAfterIteration(Runnable task) {
+        defer(FLUSH_DEFERRALS, task);
     }
 
-    private void after(int passes, Runnable task) {
-        onEventLoopLater(passes == 0 ? task : () -> after(passes - 1, task));
+    private void defer(int deferrals, Runnable task) {
+        onEventLoopLater(deferrals == 0 ? task : () -> defer(deferrals - 1, task));
     }
 
     void callOpened() {
         Transport.Listener<PeerFrame> owner = listener;
-        if (owner != null && !opened && !ended) {
+        if (owner != null && !opened && !closed) {
             opened = true;
             owner.opened(this);
         }
@@ -70,23 +70,23 @@ abstract sealed class GrpcLink implements Transport.Link<PeerFrame> permits Acce
 
     void callReceived(PeerFrame frame) {
         Transport.Listener<PeerFrame> owner = listener;
-        if (owner != null && !ended) {
+        if (owner != null && !closed) {
             owner.received(frame);
         }
     }
 
     void callReady() {
         Transport.Listener<PeerFrame> owner = listener;
-        if (owner != null && opened && !ended) {
+        if (owner != null && opened && !closed) {
             owner.ready();
         }
     }
 
-    void callClosed(String why) {
+    void callClosed(String reason) {
         Transport.Listener<PeerFrame> owner = listener;
-        if (owner != null && !ended) {
-            ended = true;
-            owner.closed(why);
+        if (owner != null && !closed) {
+            closed = true;
+            owner.closed(reason);
         }
     }
 

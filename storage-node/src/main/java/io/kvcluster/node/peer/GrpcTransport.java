@@ -39,7 +39,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
     private static final MethodDescriptor<PeerFrame, PeerFrame> CONNECT =
             StreamMarshaller.of(PeerServiceGrpc.getConnectMethod(), new FrameParser());
 
-    private static final int MESSAGE_BYTES = Limits.PEER_MESSAGE_BYTES + 64 * 1024;
+    private static final int MAX_MESSAGE_BYTES = Limits.PEER_MESSAGE_BYTES + 64 * 1024;
     private static final int FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
     /** A link accepts frames while the transport buffers fewer bytes than this. */
     static final int READY_THRESHOLD_BYTES = 512 * 1024;
@@ -47,7 +47,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     private static final int KEEPALIVE_SECONDS = 20;
 
-    /** gRPC logs a stack trace for every name that does not resolve and every refused connection. {@link Links} logs the reason once. */
+    /** gRPC logs a stack trace for every name that does not resolve and every refused connection. {@link LinkManager} logs the reason once. */
     private static final Logger CHANNEL_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
     static {
@@ -83,17 +83,17 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
      * Starts the server. Until {@link #accept} is called, peer links are rejected, but the other services are
      * available.
      *
-     * @param others services that share the port; they must not block
+     * @param otherServices services that share the port; they must not block
      * @throws IOException if the address cannot be bound
      */
-    public void start(List<BindableService> others) throws IOException {
+    public void start(List<BindableService> otherServices) throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(config.bindAddress(), config.port()))
                 .channelType(eventLoops.serverChannel())
                 .bossEventLoopGroup(eventLoops.group())
                 .workerEventLoopGroup(eventLoops.group())
                 .directExecutor()
-                .maxInboundMessageSize(MESSAGE_BYTES)
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(KEEPALIVE_SECONDS / 2, TimeUnit.SECONDS)
@@ -103,7 +103,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
                                 .build())
                         .addMethod(CONNECT, this::accepted)
                         .build());
-        others.forEach(builder::addService);
+        otherServices.forEach(builder::addService);
         server = builder.build().start();
     }
 
@@ -150,7 +150,7 @@ public final class GrpcTransport implements Transport<PeerFrame>, AutoCloseable 
                 .usePlaintext()
                 .proxyDetector(anywhere -> null)
                 .disableRetry()
-                .maxInboundMessageSize(MESSAGE_BYTES)
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);

@@ -24,24 +24,24 @@ final class Handshake {
     static final int PROTOCOL_MAX = 8;
 
     /** First protocol with large messages. Older releases close the link when they receive one. */
-    static final int LARGE_MESSAGES = 3;
+    static final int PROTOCOL_LARGE_MESSAGES = 3;
 
     /** First protocol with partition and deadline in the header. Requests to older peers repeat both in the body. */
-    static final int HEADS = 4;
+    static final int PROTOCOL_HEADER_FIELDS = 4;
     /** First protocol with Raft groups. */
-    static final int GROUPS = 5;
+    static final int PROTOCOL_RAFT = 5;
 
     private static final Pattern STORE_ID = Pattern.compile("[0-9a-f]{16}");
 
-    private static final String ANOTHER_STORE = "expected store %s at this address, but reached store %s (%s)";
+    private static final String WRONG_STORE_FORMAT = "expected store %s at this address, but reached store %s (%s)";
 
     private Handshake() {}
 
     sealed interface Verdict {
-        record Welcome() implements Verdict {}
+        record Accepted() implements Verdict {}
 
         /** The Hello was rejected. Both sides log the reason. */
-        record Refused(String why) implements Verdict {}
+        record Rejected(String reason) implements Verdict {}
     }
 
     /**
@@ -49,17 +49,17 @@ final class Handshake {
      *
      * @param incarnation 0 if unknown
      */
-    record Known(int incarnation, long durableLsn) {
-        static final Known NOTHING = new Known(0, 0);
+    record Progress(int incarnation, long durableLsn) {
+        static final Progress UNKNOWN = new Progress(0, 0);
 
-        Known plus(int seenIncarnation, long seenLsn) {
-            return new Known(Math.max(incarnation, seenIncarnation), Math.max(durableLsn, seenLsn));
+        Progress max(int seenIncarnation, long seenLsn) {
+            return new Progress(Math.max(incarnation, seenIncarnation), Math.max(durableLsn, seenLsn));
         }
     }
 
     /** @param expectedStoreId the store being dialled; empty on an accepted link */
-    static Hello hello(PeerWiring wiring, Lane lane, String expectedStoreId) {
-        LocalStore self = wiring.self();
+    static Hello hello(PeerContext wiring, Lane lane, String expectedStoreId) {
+        LocalStoreInfo self = wiring.self();
         RingTable ring = wiring.rings().table();
         return Hello.newBuilder()
                 .setLane(lane)
@@ -82,43 +82,43 @@ final class Handshake {
      *
      * @param expectedStoreId the store that was dialled; empty on an accepted link
      */
-    static Verdict judge(Hello theirs, LocalStore ours, String expectedStoreId, Known known) {
-        if (theirs.getLane() != Lane.FOREGROUND && theirs.getLane() != Lane.BULK) {
-            return refused("Hello does not specify a valid lane");
+    static Verdict validate(Hello hello, LocalStoreInfo local, String expectedStoreId, Progress minimum) {
+        if (hello.getLane() != Lane.FOREGROUND && hello.getLane() != Lane.BULK) {
+            return rejected("Hello does not specify a valid lane");
         }
-        if (!STORE_ID.matcher(theirs.getStoreId()).matches()) {
-            return refused("storeId \"%s\" is not 16 lower-case hex digits", theirs.getStoreId());
+        if (!STORE_ID.matcher(hello.getStoreId()).matches()) {
+            return rejected("storeId \"%s\" is not 16 lower-case hex digits", hello.getStoreId());
         }
-        if (theirs.getProtocolMin() > PROTOCOL_MAX || theirs.getProtocolMax() < ours.protocolMin()) {
-            return refused(
+        if (hello.getProtocolMin() > PROTOCOL_MAX || hello.getProtocolMax() < local.protocolMin()) {
+            return rejected(
                     "no common protocol version: %3$s supports %1$d..%2$d, %6$s supports %4$d..%5$d; upgrade the older node",
-                    theirs.getProtocolMin(),
-                    theirs.getProtocolMax(),
-                    theirs.getName(),
-                    ours.protocolMin(),
+                    hello.getProtocolMin(),
+                    hello.getProtocolMax(),
+                    hello.getName(),
+                    local.protocolMin(),
                     PROTOCOL_MAX,
-                    ours.name());
+                    local.name());
         }
-        if (theirs.getStoreId().equals(ours.storeId())) {
-            return refused("store %s (%s) dialled itself, or its volume was cloned", ours.storeId(), theirs.getName());
+        if (hello.getStoreId().equals(local.storeId())) {
+            return rejected("store %s (%s) dialled itself, or its volume was cloned", local.storeId(), hello.getName());
         }
-        if (isAnother(expectedStoreId, theirs.getStoreId())) {
-            return refused(ANOTHER_STORE, expectedStoreId, theirs.getStoreId(), theirs.getName());
+        if (isMismatch(expectedStoreId, hello.getStoreId())) {
+            return rejected(WRONG_STORE_FORMAT, expectedStoreId, hello.getStoreId(), hello.getName());
         }
-        if (isAnother(theirs.getExpectedStoreId(), ours.storeId())) {
-            return refused(ANOTHER_STORE, theirs.getExpectedStoreId(), ours.storeId(), ours.name());
+        if (isMismatch(hello.getExpectedStoreId(), local.storeId())) {
+            return rejected(WRONG_STORE_FORMAT, hello.getExpectedStoreId(), local.storeId(), local.name());
         }
-        if (!theirs.getClusterId().isEmpty()
-                && !ours.clusterId().isEmpty()
-                && !theirs.getClusterId().equals(ours.clusterId())) {
-            return refused(
+        if (!hello.getClusterId().isEmpty()
+                && !local.clusterId().isEmpty()
+                && !hello.getClusterId().equals(local.clusterId())) {
+            return rejected(
                     "%s belongs to cluster id %s, but %s belongs to %s",
-                    theirs.getName(), theirs.getClusterId(), ours.name(), ours.clusterId());
+                    hello.getName(), hello.getClusterId(), local.name(), local.clusterId());
         }
-        return judgeProgress(theirs.getStoreId(), theirs.getIncarnation(), theirs.getDurableLsn(), known);
+        return validateProgress(hello.getStoreId(), hello.getIncarnation(), hello.getDurableLsn(), minimum);
     }
 
-    private static boolean isAnother(String expectedStoreId, String storeId) {
+    private static boolean isMismatch(String expectedStoreId, String storeId) {
         return !expectedStoreId.isEmpty() && !expectedStoreId.equals(storeId);
     }
 
@@ -126,23 +126,23 @@ final class Handshake {
      * Rejects a store whose incarnation or durable LSN has decreased. Such a store was restored from an older copy and
      * could reuse dots, so it must rejoin as a new store.
      *
-     * @param known the lowest acceptable values
+     * @param minimum the lowest acceptable values
      */
-    static Verdict judgeProgress(String storeId, int incarnation, long durableLsn, Known known) {
-        if (incarnation < known.incarnation()) {
-            return refused(
+    static Verdict validateProgress(String storeId, int incarnation, long durableLsn, Progress minimum) {
+        if (incarnation < minimum.incarnation()) {
+            return rejected(
                     "incarnation of store %s decreased from %d to %d: a restored volume must become a new store",
-                    storeId, known.incarnation(), incarnation);
+                    storeId, minimum.incarnation(), incarnation);
         }
-        if (durableLsn < known.durableLsn()) {
-            return refused(
+        if (durableLsn < minimum.durableLsn()) {
+            return rejected(
                     "durable LSN of store %s decreased from %d to %d: a restored volume must become a new store",
-                    storeId, known.durableLsn(), durableLsn);
+                    storeId, minimum.durableLsn(), durableLsn);
         }
-        return new Verdict.Welcome();
+        return new Verdict.Accepted();
     }
 
-    private static Verdict refused(String format, Object... arguments) {
-        return new Verdict.Refused(format.formatted(arguments));
+    private static Verdict rejected(String format, Object... arguments) {
+        return new Verdict.Rejected(format.formatted(arguments));
     }
 }

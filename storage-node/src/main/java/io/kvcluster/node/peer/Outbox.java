@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
     private final int maxMessages;
     private final long maxBytes;
-    private final ConcurrentLinkedQueue<Outgoing> waiting = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<OutgoingMessage> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger messages = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean awake = new AtomicBoolean();
 
     /** A dequeued message that did not fit into the previous frame. Link thread only. */
-    private @Nullable Outgoing held;
+    private @Nullable OutgoingMessage carryOver;
 
     Outbox(int maxMessages, long maxBytes) {
         this.maxMessages = maxMessages;
@@ -28,26 +28,26 @@ final class Outbox {
     }
 
     /** Queues a request. Returns false if the limit for requests has been reached. */
-    boolean offerRequest(Outgoing request) {
+    boolean offerRequest(OutgoingMessage request) {
         return offer(request, maxMessages, maxBytes);
     }
 
     /** Queues a response. Responses have three times the limit of requests, so that requests cannot starve them. */
-    boolean offerAnswer(Outgoing answer) {
-        return offer(answer, 3 * maxMessages, 3 * maxBytes);
+    boolean offerResponse(OutgoingMessage response) {
+        return offer(response, 3 * maxMessages, 3 * maxBytes);
     }
 
     /**
      * Queues a message without checking the limits. Heartbeats and rings use this: they are rare, and matter most when
      * the queue is full.
      */
-    void add(Outgoing message) {
+    void add(OutgoingMessage message) {
         messages.incrementAndGet();
         bytes.addAndGet(message.bytes);
-        waiting.add(message);
+        queue.add(message);
     }
 
-    private boolean offer(Outgoing message, int messageLimit, long byteLimit) {
+    private boolean offer(OutgoingMessage message, int messageLimit, long byteLimit) {
         // The check is not atomic with the add. Each thread may exceed the limit by one message, which is acceptable.
         if (messages.get() >= messageLimit || bytes.get() + message.bytes > byteLimit) {
             return false;
@@ -57,7 +57,7 @@ final class Outbox {
     }
 
     /** Returns true if the caller must wake the link. Returns true only once until the link next goes idle. */
-    boolean mustWake() {
+    boolean tryMarkAwake() {
         return !awake.get() && awake.compareAndSet(false, true);
     }
 
@@ -65,26 +65,26 @@ final class Outbox {
      * Marks the link idle after it found the queue empty. Returns true if a message arrived concurrently and the link
      * must keep flushing.
      */
-    boolean restAndRecheck() {
+    boolean markIdleAndRecheck() {
         awake.set(false);
-        return messages.get() > 0 && mustWake();
+        return messages.get() > 0 && tryMarkAwake();
     }
 
     /**
      * Moves queued messages into a frame, up to {@code frameBytes} but at least one. Returns false if there was nothing
      * to send. Link thread only.
      */
-    boolean fill(PeerFrame.Builder frame, int frameBytes) {
+    boolean drainTo(PeerFrame.Builder frame, int frameBytes) {
         int size = 0;
-        for (Outgoing next = take(); next != null; next = take()) {
+        for (OutgoingMessage next = poll(); next != null; next = poll()) {
             if (size > 0 && size + next.bytes > frameBytes) {
-                held = next;
+                carryOver = next;
                 return true;
             }
             messages.decrementAndGet();
             bytes.addAndGet(-next.bytes);
-            if (!next.abandoned) {
-                next.taken = true;
+            if (!next.expired) {
+                next.sent = true;
                 size += next.bytes;
                 frame.addMessages(next.message);
             }
@@ -92,10 +92,10 @@ final class Outbox {
         return size > 0;
     }
 
-    private @Nullable Outgoing take() {
-        Outgoing first = held;
-        held = null;
-        return first == null ? waiting.poll() : first;
+    private @Nullable OutgoingMessage poll() {
+        OutgoingMessage first = carryOver;
+        carryOver = null;
+        return first == null ? queue.poll() : first;
     }
 
     int depth() {

@@ -2,7 +2,7 @@ package io.kvcluster.node.peer;
 
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.peer.clock.ClockPeer;
-import io.kvcluster.node.peer.clock.ClockWatch;
+import io.kvcluster.node.peer.clock.ClockSkewMonitor;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.peer.Lane;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one remote store. Owned by the peer loop; volatile fields may be read from any thread. */
 final class Peer implements ClockPeer {
-    static final int FRAME_HEAD_BYTES = 32;
+    static final int FRAME_HEADER_BYTES = 32;
 
     final String storeId;
     final LaneState foreground;
@@ -33,33 +33,33 @@ final class Peer implements ClockPeer {
 
     String ringHash = "";
     /** The epoch of the last ring sent to the peer on the current link. */
-    long ringSent;
+    long ringEpochSent;
     /**
      * The newest ring epoch requested from the peer. The request is an immediate heartbeat that shows our older epoch.
      */
-    long ringAsked;
+    long ringEpochRequested;
 
-    private final ClockWatch.Samples clockSamples = new ClockWatch.Samples();
+    private final ClockSkewMonitor.Samples clockSamples = new ClockSkewMonitor.Samples();
     /** The newest protocol version that both sides support; 0 before the first Hello. */
     volatile int protocol;
     /** The oldest protocol version that the peer accepts. */
     volatile int protocolMin;
 
     volatile boolean ready;
-    /** See {@link Peers#gaveUpTo}. Written on the peer loop only. */
-    volatile long gaveUpTo;
+    /** See {@link Peers#drainedEpoch}. Written on the peer loop only. */
+    volatile long drainedEpoch;
 
     /** See {@link Peers#isDiskFull}. */
     volatile boolean diskFull;
 
     /** Whether the peer has sent a malformed message since its foreground link was established. */
-    final AtomicBoolean unreadable = new AtomicBoolean();
+    final AtomicBoolean sentMalformedMessage = new AtomicBoolean();
 
     volatile boolean up;
     volatile long sinceMillis;
-    volatile boolean everHeard;
-    volatile long heardNanos;
-    volatile String trouble = "never connected";
+    volatile boolean everReceived;
+    volatile long lastReceivedNanos;
+    volatile String linkError = "never connected";
 
     Peer(String storeId, StoreProgress progress, Backoff foreground, Backoff bulk, long nowMillis) {
         this.storeId = storeId;
@@ -70,9 +70,9 @@ final class Peer implements ClockPeer {
     }
 
     /** Returns the maximum size in bytes of a foreground message to this peer. Thread-safe. */
-    int messageBytes() {
-        int most = protocol >= Handshake.LARGE_MESSAGES ? Limits.PEER_MESSAGE_BYTES : Limits.PEER_FRAME_BYTES;
-        return most - FRAME_HEAD_BYTES;
+    int maxMessageBytes() {
+        int limit = protocol >= Handshake.PROTOCOL_LARGE_MESSAGES ? Limits.PEER_MESSAGE_BYTES : Limits.PEER_FRAME_BYTES;
+        return limit - FRAME_HEADER_BYTES;
     }
 
     LaneState lane(Lane lane) {
@@ -83,7 +83,7 @@ final class Peer implements ClockPeer {
      * Returns the addresses to dial: the operator's address hint, then the ring's address. The last working address
      * comes first if it is neither of these.
      */
-    List<String> candidates() {
+    List<String> dialAddresses() {
         List<String> all = new ArrayList<>();
         if (target != null) {
             all.addAll(target.addresses());
@@ -100,12 +100,12 @@ final class Peer implements ClockPeer {
     }
 
     @Override
-    public ClockWatch.Samples clockSamples() {
+    public ClockSkewMonitor.Samples clockSamples() {
         return clockSamples;
     }
 
     @Override
-    public boolean isStranger() {
+    public boolean isNonMember() {
         return target == null;
     }
 
@@ -119,9 +119,9 @@ final class Peer implements ClockPeer {
     }
 
     /** Records that a frame was received. May be called from any transport thread. */
-    void heard(long nanos) {
-        heardNanos = nanos;
-        everHeard = true;
+    void recordReceived(long nanos) {
+        lastReceivedNanos = nanos;
+        everReceived = true;
     }
 
     /** The link state of one lane. */
@@ -130,13 +130,13 @@ final class Peer implements ClockPeer {
         final Backoff backoff;
         boolean wanted;
 
-        @Nullable Session dialling;
+        @Nullable LinkSession dialling;
 
-        Loop.@Nullable Timer redial;
-        volatile @Nullable Session established;
+        Loop.@Nullable Timer redialTimer;
+        volatile @Nullable LinkSession established;
 
         /** The previously established link, which only completes in-flight requests. Peer loop only. */
-        @Nullable Session retiring;
+        @Nullable LinkSession retiring;
 
         LaneState(Lane lane, Backoff backoff) {
             this.lane = lane;
@@ -145,7 +145,7 @@ final class Peer implements ClockPeer {
 
         /** Returns the number of queued messages. Thread-safe. */
         int depth() {
-            Session session = established;
+            LinkSession session = established;
             return session == null ? 0 : session.queued();
         }
     }

@@ -16,7 +16,7 @@ import java.time.Duration;
  * @param bulkFrameBytes maximum size of a bulk frame and of each message in it
  * @param queueMessages maximum number of requests queued for one link; responses may use three times as many
  * @param queueBytes the same limit in bytes
- * @param asksPerLoop maximum number of pending requests per loop
+ * @param maxPendingRequestsPerLoop maximum number of pending requests per loop
  */
 public record PeerConfig(
         Duration heartbeat,
@@ -29,7 +29,7 @@ public record PeerConfig(
         int bulkFrameBytes,
         int queueMessages,
         int queueBytes,
-        int asksPerLoop) {
+        int maxPendingRequestsPerLoop) {
     public PeerConfig {
         require(heartbeat.compareTo(Duration.ZERO) > 0, "heartbeat must be positive: " + heartbeat);
         require(suspectAfter.compareTo(heartbeat) > 0, "suspectAfter must be longer than heartbeat: " + suspectAfter);
@@ -46,12 +46,12 @@ public record PeerConfig(
         require(queueMessages > 0, "queueMessages must be positive: " + queueMessages);
         require(queueBytes > 0, "queueBytes must be positive: " + queueBytes);
         require(
-                asksPerLoop > 0 && asksPerLoop <= 1 << 20,
-                "maxPendingRequestsPerLoop must be 1..1048576: " + asksPerLoop);
+                maxPendingRequestsPerLoop > 0 && maxPendingRequestsPerLoop <= 1 << 20,
+                "maxPendingRequestsPerLoop must be 1..1048576: " + maxPendingRequestsPerLoop);
     }
 
     public static PeerConfig defaults() {
-        return suspecting(Duration.ofSeconds(2));
+        return withSuspectAfter(Duration.ofSeconds(2));
     }
 
     /**
@@ -59,11 +59,11 @@ public record PeerConfig(
      * half-open timeout are derived. All nodes must use the same value, because each node chooses its own heartbeat
      * interval.
      */
-    public static PeerConfig suspecting(Duration suspectAfter) {
+    public static PeerConfig withSuspectAfter(Duration suspectAfter) {
         Duration quarter = suspectAfter.dividedBy(4);
-        Duration usual = Duration.ofMillis(500);
+        Duration defaultHeartbeat = Duration.ofMillis(500);
         return new PeerConfig(
-                quarter.compareTo(usual) < 0 ? quarter : usual,
+                quarter.compareTo(defaultHeartbeat) < 0 ? quarter : defaultHeartbeat,
                 suspectAfter,
                 suspectAfter.multipliedBy(2),
                 Duration.ofSeconds(3),
@@ -76,9 +76,9 @@ public record PeerConfig(
                 65_536);
     }
 
-    private static void require(boolean condition, String otherwise) {
+    private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new IllegalArgumentException(otherwise);
+            throw new IllegalArgumentException(message);
         }
     }
 }

@@ -9,20 +9,20 @@ public final class PeerCounters {
     public final LongAdder messagesSent = new LongAdder();
     public final LongAdder messagesReceived = new LongAdder();
     /** Requests that were not sent, because there was no link or the queue was full. */
-    public final LongAdder asksNotSent = new LongAdder();
+    public final LongAdder requestsNotSent = new LongAdder();
 
-    public final LongAdder asksTimedOut = new LongAdder();
-    public final LongAdder asksLost = new LongAdder();
+    public final LongAdder requestsTimedOut = new LongAdder();
+    public final LongAdder requestsLost = new LongAdder();
     /** Frames rejected because their HLC was too far ahead. */
     public final LongAdder framesSkewed = new LongAdder();
     /** Links rejected because of a different cluster, an incompatible protocol or a restored store. */
-    public final LongAdder hellosRefused = new LongAdder();
+    public final LongAdder hellosRejected = new LongAdder();
 
     /** Messages of an unknown type, and responses that cannot belong to a request from this node. */
     public final LongAdder messagesUnknown = new LongAdder();
 
     /** Malformed requests and responses. They are treated as rejections. */
-    public final LongAdder messagesUnreadable = new LongAdder();
+    public final LongAdder messagesMalformed = new LongAdder();
 
     public final LongAdder linksOpened = new LongAdder();
     public final LongAdder linksClosed = new LongAdder();

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Entry point of the package; implements {@link Peers} on a transport. A core loop queues a request in the link's
  * outbox, and the transport sends it in its next iteration. The responses in a frame return to the requesting loop as
- * one task. Everything else runs on the peer loop; see {@link Links} and {@link FailureDetector}.
+ * one task. Everything else runs on the peer loop; see {@link LinkManager} and {@link FailureDetector}.
  */
 public final class PeerNetwork implements Peers {
     /** The oldest protocol version that this release supports. */
@@ -20,53 +20,58 @@ public final class PeerNetwork implements Peers {
     public static final int PROTOCOL_MAX = Handshake.PROTOCOL_MAX;
 
     /** First protocol version with Raft groups. */
-    public static final int GROUPS = Handshake.GROUPS;
+    public static final int PROTOCOL_RAFT = Handshake.PROTOCOL_RAFT;
 
     private static final Logger log = LoggerFactory.getLogger(PeerNetwork.class);
 
     private final PeerConfig config;
-    private final PeerWiring wiring;
+    private final PeerContext wiring;
     private final PeerTable peers;
-    private final PendingRequests[] tables;
+    private final PendingRequests[] pendingByLoop;
     private final PeerCounters counters = new PeerCounters();
-    private final Links links;
-    private final FailureDetector failures;
+    private final LinkManager links;
+    private final FailureDetector failureDetector;
 
-    public PeerNetwork(PeerConfig config, PeerWiring wiring) {
+    public PeerNetwork(PeerConfig config, PeerContext wiring) {
         this.config = config;
         this.wiring = wiring;
         this.peers = new PeerTable(config, wiring);
-        this.tables = new PendingRequests[wiring.askers().size()];
-        for (int i = 0; i < tables.length; i++) {
-            tables[i] = new PendingRequests(
-                    i, wiring.askers().get(i), wiring.clock(), config.asksPerLoop(), counters, wiring.rings());
+        this.pendingByLoop = new PendingRequests[wiring.requestLoops().size()];
+        for (int i = 0; i < pendingByLoop.length; i++) {
+            pendingByLoop[i] = new PendingRequests(
+                    i,
+                    wiring.requestLoops().get(i),
+                    wiring.clock(),
+                    config.maxPendingRequestsPerLoop(),
+                    counters,
+                    wiring.rings());
         }
-        this.links = new Links(config, wiring, peers, tables, counters);
-        this.failures = new FailureDetector(config, wiring, peers, links);
+        this.links = new LinkManager(config, wiring, peers, pendingByLoop, counters);
+        this.failureDetector = new FailureDetector(config, wiring, peers, links);
     }
 
     /** Starts serving peers. Call once, before the transport starts. */
     public void start(PeerRequestHandler handler) {
-        links.inbound().handler(handler);
+        links.dispatcher().setHandler(handler);
         wiring.transport().accept(links.pending()::accepted);
-        wiring.loop().post(failures::start);
+        wiring.loop().post(failureDetector::start);
     }
 
     /**
      * Sets the stores to keep links with; the local store is skipped. Other stores are served for as long as they keep
      * their own links open. Thread-safe.
      */
-    public void targets(List<PeerTarget> targets) {
+    public void setTargets(List<PeerTarget> targets) {
         List<PeerTarget> copy = List.copyOf(targets);
         wiring.loop().post(() -> {
-            links.targets(copy);
-            failures.beat();
+            links.setTargets(copy);
+            failureDetector.sendHeartbeats();
         });
     }
 
     /** Closes links to peers that do not support this store's current minimum protocol version. Thread-safe. */
-    public void judgeAgain() {
-        wiring.loop().post(links::endEarlier);
+    public void enforceMinProtocol() {
+        wiring.loop().post(links::enforceMinProtocol);
     }
 
     /**
@@ -75,14 +80,14 @@ public final class PeerNetwork implements Peers {
      *
      * @param done runs when the links have closed, or after a timeout
      */
-    public void leave(Runnable done) {
-        wiring.loop().post(() -> links.leave(done));
+    public void beginGracefulShutdown(Runnable done) {
+        wiring.loop().post(() -> links.beginGracefulShutdown(done));
     }
 
     /** Closes all links and stops dialling. Thread-safe. */
     public void stop() {
         wiring.loop().post(() -> {
-            failures.stop();
+            failureDetector.stop();
             links.stop();
         });
     }
@@ -91,113 +96,113 @@ public final class PeerNetwork implements Peers {
      * Returns null if the peer is unknown or a forced recovery separates it from this store. Such a peer gets no
      * requests and counts as down.
      */
-    private @Nullable Peer usable(String storeId) {
+    private @Nullable Peer findUsablePeer(String storeId) {
         return wiring.rings().isSeparatedFrom(storeId) ? null : peers.find(storeId);
     }
 
     @Override
-    public void ask(
-            String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener) {
-        PendingRequests table = tableOf(loop);
-        Peer peer = usable(storeId);
-        Session session = peer == null ? null : peer.foreground.established;
+    public void sendRequest(
+            String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, PeerResponseListener listener) {
+        PendingRequests table = pendingRequestsOf(loop);
+        Peer peer = findUsablePeer(storeId);
+        LinkSession session = peer == null ? null : peer.foreground.established;
         if (peer == null || session == null) {
-            table.refuse(listener);
+            table.failNotSent(listener);
         } else {
-            table.ask(session, request, peer.messageBytes(), deadlineNanos, listener);
+            table.send(session, request, peer.maxMessageBytes(), deadlineNanos, listener);
         }
     }
 
     @Override
-    public void askInBulk(
-            String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener) {
-        PendingRequests table = tableOf(loop);
-        Peer peer = usable(storeId);
+    public void sendBulkRequest(
+            String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, PeerResponseListener listener) {
+        PendingRequests table = pendingRequestsOf(loop);
+        Peer peer = findUsablePeer(storeId);
         if (peer == null) {
-            table.refuse(listener);
+            table.failNotSent(listener);
             return;
         }
-        Session session = peer.bulk.established;
+        LinkSession session = peer.bulk.established;
         if (session == null) {
-            wiring.loop().post(() -> links.wantBulk(peer));
-            table.refuse(listener);
+            wiring.loop().post(() -> links.openBulkLane(peer));
+            table.failNotSent(listener);
         } else {
-            table.ask(session, request, config.bulkFrameBytes() - Peer.FRAME_HEAD_BYTES, deadlineNanos, listener);
+            table.send(session, request, config.bulkFrameBytes() - Peer.FRAME_HEADER_BYTES, deadlineNanos, listener);
         }
     }
 
     @Override
-    public boolean tell(String storeId, PeerMessage.Builder message) {
-        Peer peer = usable(storeId);
-        Session session = peer == null ? null : peer.foreground.established;
+    public boolean sendOneWay(String storeId, PeerMessage.Builder message) {
+        Peer peer = findUsablePeer(storeId);
+        LinkSession session = peer == null ? null : peer.foreground.established;
         PeerMessage built = message.clearId().build();
         return peer != null
                 && session != null
-                && built.getSerializedSize() <= peer.messageBytes()
-                && session.offerRequest(new Outgoing(built));
+                && built.getSerializedSize() <= peer.maxMessageBytes()
+                && session.offerRequest(new OutgoingMessage(built));
     }
 
     @Override
     public boolean isUp(String storeId) {
-        Peer peer = usable(storeId);
+        Peer peer = findUsablePeer(storeId);
         return peer == null ? storeId.equals(wiring.self().storeId()) : peer.up;
     }
 
     @Override
     public boolean isReady(String storeId) {
-        Peer peer = usable(storeId);
+        Peer peer = findUsablePeer(storeId);
         return peer == null ? storeId.equals(wiring.self().storeId()) : peer.up && peer.ready;
     }
 
     @Override
     public boolean isLinked(String storeId) {
-        Peer peer = usable(storeId);
+        Peer peer = findUsablePeer(storeId);
         return peer == null ? storeId.equals(wiring.self().storeId()) : peer.foreground.established != null;
     }
 
     @Override
     public String address(String storeId) {
         Peer peer = peers.find(storeId);
-        Session session = peer == null ? null : peer.foreground.established;
-        return session == null ? "" : session.presentAddress();
+        LinkSession session = peer == null ? null : peer.foreground.established;
+        return session == null ? "" : session.resolvedAddress();
     }
 
     /** Returns the result of the latest clock comparison, which runs at least every 100 ms. Thread-safe. */
-    public ClockReport clock() {
-        return links.clocks().report();
+    public ClockReport clockReport() {
+        return links.clockMonitor().report();
     }
 
     /** Returns true once the first clock comparison with other members has completed. Thread-safe. */
     public boolean hasComparedClocks() {
-        return links.clocks().isComparedWithPeers();
+        return links.clockMonitor().isComparedWithPeers();
     }
 
     @Override
-    public @Nullable String outOfStep() {
-        if (!links.clocks().isCompared()) {
+    public @Nullable String clockSkewReason() {
+        if (!links.clockMonitor().isCompared()) {
             return "the node has not yet compared its clock with those of the other members";
         }
-        ClockReport clock = clock();
-        return clock.outOfStep() ? clock.message() : null;
+        ClockReport clock = clockReport();
+        return clock.skewed() ? clock.message() : null;
     }
 
     @Override
-    public void unreadable(String storeId, UnreadableException what) {
-        counters.messagesUnreadable.increment();
+    public void reportMalformed(String storeId, MalformedMessageException cause) {
+        counters.messagesMalformed.increment();
         Peer peer = peers.find(storeId);
-        if (peer != null && peer.unreadable.compareAndSet(false, true)) {
+        if (peer != null && peer.sentMalformedMessage.compareAndSet(false, true)) {
             log.error(
                     "{} (store {}) sent a malformed message, which is treated as a rejection: {}. Further malformed messages on this link are counted but not logged",
                     peer.name,
                     storeId,
-                    what.getMessage());
+                    cause.getMessage());
         }
     }
 
     @Override
-    public long gaveUpTo(String storeId) {
+    public long drainedEpoch(String storeId) {
         Peer peer = peers.find(storeId);
-        return peer == null ? 0 : peer.gaveUpTo;
+        return peer == null ? 0 : peer.drainedEpoch;
     }
 
     @Override
@@ -215,7 +220,7 @@ public final class PeerNetwork implements Peers {
     }
 
     @Override
-    public boolean requires(int protocol, String storeId) {
+    public boolean requiresProtocol(int protocol, String storeId) {
         Peer peer = peers.find(storeId);
         return peer != null && peer.protocolMin >= protocol;
     }
@@ -230,17 +235,17 @@ public final class PeerNetwork implements Peers {
     }
 
     private static PeerReport report(Peer peer, long nowNanos, long nowMillis) {
-        Session session = peer.foreground.established;
+        LinkSession session = peer.foreground.established;
         return new PeerReport(
                 peer.storeId,
                 peer.name,
                 peer.up,
                 peer.sinceMillis,
-                peer.everHeard ? nowMillis - (nowNanos - peer.heardNanos) / 1_000_000 : 0,
-                session == null ? "" : session.presentAddress(),
+                peer.everReceived ? nowMillis - (nowNanos - peer.lastReceivedNanos) / 1_000_000 : 0,
+                session == null ? "" : session.resolvedAddress(),
                 peer.ringEpoch,
                 peer.ready,
-                session == null ? peer.trouble : "");
+                session == null ? peer.linkError : "");
     }
 
     public PeerCounters counters() {
@@ -248,7 +253,7 @@ public final class PeerNetwork implements Peers {
     }
 
     /** Returns the number of messages queued on all links, for metrics. Thread-safe. */
-    public int queued() {
+    public int queuedMessages() {
         int sum = 0;
         for (Peer peer : peers.all()) {
             sum += peer.foreground.depth() + peer.bulk.depth();
@@ -256,8 +261,8 @@ public final class PeerNetwork implements Peers {
         return sum;
     }
 
-    private PendingRequests tableOf(Loop loop) {
-        for (PendingRequests table : tables) {
+    private PendingRequests pendingRequestsOf(Loop loop) {
+        for (PendingRequests table : pendingByLoop) {
             if (table.loop().equals(loop)) {
                 if (!loop.isCurrent()) {
                     throw new IllegalStateException(

@@ -5,19 +5,19 @@ package io.kvcluster.node.peer;
  *
  * @param up whether a frame was received within {@link PeerConfig#suspectAfter}
  * @param sinceMillis wall-clock time of the last change between up and down
- * @param lastHeardMillis wall-clock time of the last received frame; 0 if none
+ * @param lastReceivedMillis wall-clock time of the last received frame; 0 if none
  * @param address the peer's current address; empty if it is not linked
  * @param ringEpoch the last reported ring epoch; 0 if none
  * @param ready whether the peer last reported that it serves clients
- * @param trouble human-readable reason why there is no link; empty if there is one
+ * @param linkError human-readable reason why there is no link; empty if there is one
  */
 public record PeerReport(
         String storeId,
         String name,
         boolean up,
         long sinceMillis,
-        long lastHeardMillis,
+        long lastReceivedMillis,
         String address,
         long ringEpoch,
         boolean ready,
-        String trouble) {}
+        String linkError) {}

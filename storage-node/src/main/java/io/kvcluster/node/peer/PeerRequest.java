@@ -40,37 +40,37 @@ public final class PeerRequest {
     }
 
     public int partition() {
-        return message.getDeadlineMillis() == 0 ? EarlierForm.partition(message) : message.getPartition();
+        return message.getDeadlineMillis() == 0 ? LegacyMessageFormat.partition(message) : message.getPartition();
     }
 
     /** Returns how long the sender waits for a response, measured from the arrival of the request. */
-    public long deadlineNanos() {
-        int inHead = message.getDeadlineMillis();
-        int millis = inHead == 0 ? EarlierForm.deadlineMillis(message) : inHead;
+    public long timeoutNanos() {
+        int headerMillis = message.getDeadlineMillis();
+        int millis = headerMillis == 0 ? LegacyMessageFormat.deadlineMillis(message) : headerMillis;
         return Integer.toUnsignedLong(millis) * 1_000_000;
     }
 
     /** Sends the response. The caller sets only its body. */
-    public void answer(PeerMessage.Builder answer) {
+    public void respond(PeerMessage.Builder response) {
         if (message.getId() == 0) {
             return; // One-way message.
         }
-        responder.answer(answer.setId(message.getId()));
+        responder.respond(response.setId(message.getId()));
     }
 
     /** Rejects the request. A {@code PEER_WRONG_EPOCH} rejection includes the current ring. */
-    public void refuse(PeerStatus why) {
+    public void reject(PeerStatus reason) {
         if (message.getId() == 0) {
             return;
         }
-        Ring newer = why == PeerStatus.PEER_WRONG_EPOCH ? rings.get() : null;
-        responder.answer(Refusals.of(message, why, newer == null ? null : newer.table()));
+        Ring newer = reason == PeerStatus.PEER_WRONG_EPOCH ? rings.get() : null;
+        responder.respond(PeerRejections.of(message, reason, newer == null ? null : newer.table()));
     }
 
     /** Rejects the request with the status that corresponds to a local refusal. */
-    public void refuse(Refusal why) {
-        refuse(
-                switch (why) {
+    public void reject(Refusal reason) {
+        reject(
+                switch (reason) {
                     case CANNOT_SAY, RECOVERING -> PeerStatus.PEER_CANNOT_SAY;
                     case WRONG_EPOCH -> PeerStatus.PEER_WRONG_EPOCH;
                     case NOT_A_REPLICA -> PeerStatus.PEER_NOT_A_REPLICA;
@@ -83,13 +83,13 @@ public final class PeerRequest {
     }
 
     /** Returns a view of this request that runs a task before it sends the response or rejection. */
-    public PeerRequest before(Runnable task) {
+    public PeerRequest beforeResponding(Runnable task) {
         return new PeerRequest(
                 storeId,
                 message,
-                answer -> {
+                response -> {
                     task.run();
-                    responder.answer(answer);
+                    responder.respond(response);
                 },
                 rings);
     }

@@ -17,6 +17,6 @@ public interface PeerRequestHandler {
          * Queues a response, which must carry the request's ID. May be called from any thread at any later time. If the
          * link has closed, the response is dropped; the sender has already seen {@link PeerFailure#LOST}.
          */
-        void answer(PeerMessage.Builder answer);
+        void respond(PeerMessage.Builder response);
     }
 }

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** The peers, ordered by store ID. Copy-on-write: modified on the peer loop, readable from any thread. */
 final class PeerTable {
     private final PeerConfig config;
-    private final PeerWiring wiring;
+    private final PeerContext wiring;
     private volatile Map<String, Peer> peers = Map.of();
 
-    PeerTable(PeerConfig config, PeerWiring wiring) {
+    PeerTable(PeerConfig config, PeerContext wiring) {
         this.config = config;
         this.wiring = wiring;
     }

@@ -13,22 +13,24 @@ public interface Peers {
      * @param request must have its epoch, partition and body set; this method sets the ID and the deadline
      * @param loop the calling loop, which must be a registered request loop
      */
-    void ask(String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener);
+    void sendRequest(
+            String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, PeerResponseListener listener);
 
     /**
-     * Like {@link #ask}, but on the bulk lane, where messages are limited to 64 KiB. The first call opens the lane;
+     * Like {@link #sendRequest}, but on the bulk lane, where messages are limited to 64 KiB. The first call opens the lane;
      * until it is open, requests fail with {@link PeerFailure#NOT_SENT}.
      */
-    void askInBulk(String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener);
+    void sendBulkRequest(
+            String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, PeerResponseListener listener);
 
     /** Sends a one-way message, best effort. Returns false if the message will definitely not be sent. Thread-safe. */
-    boolean tell(String storeId, PeerMessage.Builder message);
+    boolean sendOneWay(String storeId, PeerMessage.Builder message);
 
     /**
      * Returns the reason why this node must not coordinate requests (its clock is skewed or not yet compared), or null
      * if it may. Thread-safe.
      */
-    default @Nullable String outOfStep() {
+    default @Nullable String clockSkewReason() {
         return null;
     }
 
@@ -36,7 +38,7 @@ public interface Peers {
      * Reports a malformed message from a store, which the caller treats as a rejection. Logged once per link.
      * Thread-safe.
      */
-    default void unreadable(String storeId, UnreadableException what) {}
+    default void reportMalformed(String storeId, MalformedMessageException cause) {}
 
     /**
      * Returns true for the local store, and for a store from which a frame arrived within {@link
@@ -79,13 +81,13 @@ public interface Peers {
      * copy. The value never decreases, because a drained store receives no data for a partition until that partition
      * changes again. Thread-safe.
      */
-    long gaveUpTo(String storeId);
+    long drainedEpoch(String storeId);
 
     /** Returns the newest protocol version that both sides support, or 0 if it is not known yet. Thread-safe. */
     int protocol(String storeId);
 
     /** Returns true if the store's minimum protocol version is at least the given one. Thread-safe. */
-    default boolean requires(int protocol, String storeId) {
+    default boolean requiresProtocol(int protocol, String storeId) {
         return false;
     }
 }

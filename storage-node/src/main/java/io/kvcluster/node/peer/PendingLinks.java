@@ -16,54 +16,54 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingLinks {
     /** Maximum number of concurrent handshakes. */
-    static final int LIMIT = 256;
+    static final int MAX_HANDSHAKES = 256;
 
     private final PeerConfig config;
-    private final PeerWiring wiring;
-    private final Links links;
-    private final Set<Session> opening = new LinkedHashSet<>();
+    private final PeerContext wiring;
+    private final LinkManager links;
+    private final Set<LinkSession> opening = new LinkedHashSet<>();
     private boolean stopped;
 
-    PendingLinks(PeerConfig config, PeerWiring wiring, Links links) {
+    PendingLinks(PeerConfig config, PeerContext wiring, LinkManager links) {
         this.config = config;
         this.wiring = wiring;
         this.links = links;
     }
 
-    void dialSoon(Peer peer, LaneState lane) {
-        if (!stopped && lane.wanted && lane.established == null && lane.dialling == null && lane.redial == null) {
+    void dialIfNeeded(Peer peer, LaneState lane) {
+        if (!stopped && lane.wanted && lane.established == null && lane.dialling == null && lane.redialTimer == null) {
             dial(peer, lane);
         }
     }
 
     private void dial(Peer peer, LaneState lane) {
-        List<String> addresses = peer.candidates();
-        if (addresses.isEmpty() || opening.size() >= LIMIT) {
+        List<String> addresses = peer.dialAddresses();
+        if (addresses.isEmpty() || opening.size() >= MAX_HANDSHAKES) {
             redialLater(peer, lane);
             return;
         }
-        String address = addresses.get(lane.backoff.tries() % addresses.size());
-        Session session = newSession(lane.lane, peer.storeId);
+        String address = addresses.get(lane.backoff.attempts() % addresses.size());
+        LinkSession session = newSession(lane.lane, peer.storeId);
         lane.dialling = session;
         opening.add(session);
         session.connecting(wiring.transport().connect(address, lane.lane == Lane.BULK, session));
     }
 
     void redialLater(Peer peer, LaneState lane) {
-        if (stopped || !lane.wanted || lane.redial != null || lane.established != null) {
+        if (stopped || !lane.wanted || lane.redialTimer != null || lane.established != null) {
             return;
         }
-        lane.redial = wiring.loop().after(lane.backoff.nextNanos(), () -> {
-            lane.redial = null;
-            dialSoon(peer, lane);
+        lane.redialTimer = wiring.loop().schedule(lane.backoff.nextNanos(), () -> {
+            lane.redialTimer = null;
+            dialIfNeeded(peer, lane);
         });
     }
 
     /** Called on a transport thread. */
     Transport.Listener<PeerFrame> accepted(Transport.Link<PeerFrame> link) {
-        Session session = newSession(null, "");
+        LinkSession session = newSession(null, "");
         wiring.loop().post(() -> {
-            if (stopped || opening.size() >= LIMIT) {
+            if (stopped || opening.size() >= MAX_HANDSHAKES) {
                 link.close(stopped ? "shutting down" : "too many handshakes in progress");
             } else if (!session.isClosed() && !session.isEstablished()) {
                 opening.add(session);
@@ -72,11 +72,11 @@ final class PendingLinks {
         return session;
     }
 
-    private Session newSession(@Nullable Lane lane, String expectedStoreId) {
+    private LinkSession newSession(@Nullable Lane lane, String expectedStoreId) {
         Outbox outbox = new Outbox(config.queueMessages(), config.queueBytes());
-        return new Session(
+        return new LinkSession(
                 links,
-                links.inbound(),
+                links.dispatcher(),
                 outbox,
                 lane,
                 expectedStoreId,
@@ -84,12 +84,12 @@ final class PendingLinks {
     }
 
     /** Stops tracking a link whose Hello was validated or that has closed. */
-    void over(Session session) {
+    void remove(LinkSession session) {
         opening.remove(session);
     }
 
-    void closeLate(long nowNanos) {
-        for (Session session : new ArrayList<>(opening)) {
+    void closeTimedOut(long nowNanos) {
+        for (LinkSession session : new ArrayList<>(opening)) {
             if (nowNanos - session.startedNanos > config.helloTimeout().toNanos()) {
                 opening.remove(session);
                 session.close(
@@ -100,7 +100,7 @@ final class PendingLinks {
 
     void stop() {
         stopped = true;
-        for (Session session : new ArrayList<>(opening)) {
+        for (LinkSession session : new ArrayList<>(opening)) {
             session.close("shutting down");
         }
     }

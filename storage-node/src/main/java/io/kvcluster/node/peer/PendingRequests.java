@@ -19,25 +19,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingRequests {
     private static final int SLOT_BITS = 24;
-    private static final int NUMBER_BITS = 32;
-    private static final long LOOK_AGAIN_NANOS = 5_000_000;
+    private static final int SEQUENCE_BITS = 32;
+    private static final long IDLE_POLL_NANOS = 5_000_000;
 
     private final int loopNumber;
     private final Loop loop;
     private final Clock clock;
     private final int limit;
     private final PeerCounters counters;
-    private final RingExchange rings;
+    private final RingSource rings;
     private final DeadlineWheel wheel;
 
-    private @Nullable Ask[] slots = new @Nullable Ask[64];
+    private @Nullable PendingRequest[] slots = new @Nullable PendingRequest[64];
     private int[] free = new int[64];
     private int freeCount;
     private int used;
-    private long number;
+    private long sequence;
     private long newestEpoch;
 
-    PendingRequests(int loopNumber, Loop loop, Clock clock, int limit, PeerCounters counters, RingExchange rings) {
+    PendingRequests(int loopNumber, Loop loop, Clock clock, int limit, PeerCounters counters, RingSource rings) {
         this.loopNumber = loopNumber;
         this.loop = loop;
         this.clock = clock;
@@ -53,126 +53,131 @@ final class PendingRequests {
 
     /** Returns the number of the loop that issued the ID. */
     static int loopNumberOf(long id) {
-        return (int) (id >>> (NUMBER_BITS + SLOT_BITS));
+        return (int) (id >>> (SEQUENCE_BITS + SLOT_BITS));
     }
 
-    void ask(Session session, PeerMessage.Builder request, int maxBytes, long deadlineNanos, AnswerListener listener) {
-        long left = deadlineNanos - clock.nanos();
-        if (used == limit || session.isClosed() || left <= 0) {
-            refuse(listener);
+    void send(
+            LinkSession session,
+            PeerMessage.Builder request,
+            int maxBytes,
+            long deadlineNanos,
+            PeerResponseListener listener) {
+        long remainingNanos = deadlineNanos - clock.nanos();
+        if (used == limit || session.isClosed() || remainingNanos <= 0) {
+            failNotSent(listener);
             return;
         }
-        int slot = takeSlot();
-        number = (number + 1) & 0xFFFF_FFFFL;
-        long id = ((long) loopNumber << (NUMBER_BITS + SLOT_BITS)) | (number << SLOT_BITS) | slot;
-        request.setId(id).setDeadlineMillis((int) Math.clamp(left / 1_000_000, 1, Integer.MAX_VALUE));
-        session.adapt(request);
-        Outgoing message = new Outgoing(request.build());
+        int slot = acquireSlot();
+        sequence = (sequence + 1) & 0xFFFF_FFFFL;
+        long id = ((long) loopNumber << (SEQUENCE_BITS + SLOT_BITS)) | (sequence << SLOT_BITS) | slot;
+        request.setId(id).setDeadlineMillis((int) Math.clamp(remainingNanos / 1_000_000, 1, Integer.MAX_VALUE));
+        session.adaptToPeerProtocol(request);
+        OutgoingMessage message = new OutgoingMessage(request.build());
         if (message.bytes > maxBytes || !session.offerRequest(message)) {
-            giveBack(slot);
-            refuse(listener);
+            releaseSlot(slot);
+            failNotSent(listener);
             return;
         }
-        Ask ask = new Ask(this, id, session, message, listener, deadlineNanos);
-        slots[slot] = ask;
-        wheel.add(ask);
+        PendingRequest pending = new PendingRequest(this, id, session, message, listener, deadlineNanos);
+        slots[slot] = pending;
+        wheel.add(pending);
     }
 
     /**
-     * Fails a request as not sent. The callback is posted, so that it never runs before {@link #ask} has returned to
+     * Fails a request as not sent. The callback is posted, so that it never runs before {@link #send} has returned to
      * its caller.
      */
-    void refuse(AnswerListener listener) {
-        counters.asksNotSent.increment();
-        loop.post(() -> listener.failed(PeerFailure.NOT_SENT));
+    void failNotSent(PeerResponseListener listener) {
+        counters.requestsNotSent.increment();
+        loop.post(() -> listener.onFailure(PeerFailure.NOT_SENT));
     }
 
-    void answered(List<PeerMessage> answers) {
-        for (PeerMessage answer : answers) {
-            Ask ask = remove(answer.getId());
-            if (ask != null) {
-                answered(ask, answer);
+    void onResponses(List<PeerMessage> responses) {
+        for (PeerMessage response : responses) {
+            PendingRequest pending = remove(response.getId());
+            if (pending != null) {
+                complete(pending, response);
             }
         }
     }
 
-    private void answered(Ask ask, PeerMessage answer) {
-        int asked = ask.message.message.getBodyCase().getNumber();
-        if (answer.getRefusalValue() == 0 && answer.getBodyCase().getNumber() != asked + 1) {
+    private void complete(PendingRequest pending, PeerMessage response) {
+        int requestType = pending.message.message.getBodyCase().getNumber();
+        if (response.getRefusalValue() == 0 && response.getBodyCase().getNumber() != requestType + 1) {
             counters.messagesUnknown.increment();
-            ask.listener.failed(PeerFailure.CANNOT_SAY);
+            pending.listener.onFailure(PeerFailure.CANNOT_SAY);
             return;
         }
-        if (Refusals.status(answer) == PeerStatus.PEER_WRONG_EPOCH) {
-            newerRing(ask.session, Refusals.newerRing(answer));
+        if (PeerRejections.status(response) == PeerStatus.PEER_WRONG_EPOCH) {
+            offerNewerRing(pending.session, PeerRejections.newerRing(response));
         }
-        ask.listener.heard(answer);
+        pending.listener.dispatch(response);
     }
 
     /**
      * Offers a ring from a rejection once per epoch, because many requests may be rejected before the ring is adopted.
      */
-    private void newerRing(Session from, RingTable ring) {
+    private void offerNewerRing(LinkSession from, RingTable ring) {
         RingTable ours = rings.table();
         if (ring.getEpoch() > newestEpoch && (ours == null || ring.getEpoch() > ours.getEpoch())) {
             newestEpoch = ring.getEpoch();
-            rings.offered(from.storeId(), ring);
+            rings.onRingReceived(from.storeId(), ring);
         }
     }
 
     /** Fails all requests that are pending on a closed link. */
-    void lost(Session session) {
-        List<Ask> gone = new ArrayList<>();
-        for (Ask ask : slots) {
-            if (ask != null && ask.session == session) {
-                gone.add(ask);
+    void onLinkClosed(LinkSession session) {
+        List<PendingRequest> affected = new ArrayList<>();
+        for (PendingRequest pending : slots) {
+            if (pending != null && pending.session == session) {
+                affected.add(pending);
             }
         }
-        gone.sort(Comparator.comparingLong(ask -> ask.id));
-        for (Ask ask : gone) {
-            if (remove(ask.id) != null) {
-                (ask.message.taken ? counters.asksLost : counters.asksNotSent).increment();
-                ask.listener.failed(ask.message.taken ? PeerFailure.LOST : PeerFailure.NOT_SENT);
+        affected.sort(Comparator.comparingLong(pending -> pending.id));
+        for (PendingRequest pending : affected) {
+            if (remove(pending.id) != null) {
+                (pending.message.sent ? counters.requestsLost : counters.requestsNotSent).increment();
+                pending.listener.onFailure(pending.message.sent ? PeerFailure.LOST : PeerFailure.NOT_SENT);
             }
         }
     }
 
     /** Runs the callback when no request is pending on the link. */
-    void whenAnswered(Session session, Runnable then) {
-        for (Ask ask : slots) {
-            if (ask != null && ask.session == session) {
-                loop.after(LOOK_AGAIN_NANOS, () -> whenAnswered(session, then));
+    void whenIdle(LinkSession session, Runnable callback) {
+        for (PendingRequest pending : slots) {
+            if (pending != null && pending.session == session) {
+                loop.schedule(IDLE_POLL_NANOS, () -> whenIdle(session, callback));
                 return;
             }
         }
-        then.run();
+        callback.run();
     }
 
-    int waiting() {
+    int size() {
         return used;
     }
 
-    private void timedOut(Ask ask) {
-        if (remove(ask.id) != null) {
-            ask.message.abandoned = true;
-            counters.asksTimedOut.increment();
-            ask.listener.failed(PeerFailure.TIMEOUT);
+    private void timedOut(PendingRequest pending) {
+        if (remove(pending.id) != null) {
+            pending.message.expired = true;
+            counters.requestsTimedOut.increment();
+            pending.listener.onFailure(PeerFailure.TIMEOUT);
         }
     }
 
-    private @Nullable Ask remove(long id) {
+    private @Nullable PendingRequest remove(long id) {
         int slot = (int) (id & ((1 << SLOT_BITS) - 1));
-        Ask ask = slot < slots.length ? slots[slot] : null;
-        if (ask == null || ask.id != id) {
+        PendingRequest pending = slot < slots.length ? slots[slot] : null;
+        if (pending == null || pending.id != id) {
             return null;
         }
         slots[slot] = null;
-        giveBack(slot);
-        wheel.remove(ask);
-        return ask;
+        releaseSlot(slot);
+        wheel.remove(pending);
+        return pending;
     }
 
-    private int takeSlot() {
+    private int acquireSlot() {
         if (freeCount > 0) {
             used++;
             return free[--freeCount];
@@ -184,24 +189,24 @@ final class PendingRequests {
         return used++;
     }
 
-    private void giveBack(int slot) {
+    private void releaseSlot(int slot) {
         free[freeCount++] = slot;
         used--;
     }
 
-    private static final class Ask extends DeadlineWheel.Entry {
+    private static final class PendingRequest extends DeadlineWheel.Entry {
         final PendingRequests table;
         final long id;
-        final Session session;
-        final Outgoing message;
-        final AnswerListener listener;
+        final LinkSession session;
+        final OutgoingMessage message;
+        final PeerResponseListener listener;
 
-        Ask(
+        PendingRequest(
                 PendingRequests table,
                 long id,
-                Session session,
-                Outgoing message,
-                AnswerListener listener,
+                LinkSession session,
+                OutgoingMessage message,
+                PeerResponseListener listener,
                 long deadlineNanos) {
             super(deadlineNanos);
             this.table = table;

@@ -23,8 +23,8 @@ public final class RequestTable implements PeerRequestHandler {
 
     /** Handles one request type. Must not block. */
     public interface Service {
-        /** @throws UnreadableException if the request is malformed; the table then rejects it */
-        void serve(PeerRequest request) throws UnreadableException;
+        /** @throws MalformedMessageException if the request is malformed; the table then rejects it */
+        void serve(PeerRequest request) throws MalformedMessageException;
     }
 
     /**
@@ -36,21 +36,21 @@ public final class RequestTable implements PeerRequestHandler {
     public record Setup(NodeContext node, int partitions, Runnable overloaded) {}
 
     private final Setup setup;
-    private final Map<BodyCase, Service> ofPartitions = new EnumMap<>(BodyCase.class);
-    private final Map<BodyCase, Service> ofNode = new EnumMap<>(BodyCase.class);
+    private final Map<BodyCase, Service> partitionServices = new EnumMap<>(BodyCase.class);
+    private final Map<BodyCase, Service> nodeServices = new EnumMap<>(BodyCase.class);
 
     public RequestTable(Setup setup) {
         this.setup = setup;
     }
 
     /** Registers a handler that runs on the loop of the request's partition. */
-    public void onPartition(BodyCase kind, Service service) {
-        ofPartitions.put(kind, service);
+    public void registerPartitionService(BodyCase kind, Service service) {
+        partitionServices.put(kind, service);
     }
 
     /** Registers a handler that runs immediately on the transport thread. */
-    public void onNode(BodyCase kind, Service service) {
-        ofNode.put(kind, service);
+    public void registerNodeService(BodyCase kind, Service service) {
+        nodeServices.put(kind, service);
     }
 
     @Override
@@ -59,53 +59,53 @@ public final class RequestTable implements PeerRequestHandler {
         for (PeerMessage message : messages) {
             PeerRequest request = new PeerRequest(
                     fromStoreId, message, responder, setup.node().rings());
-            Service atOnce = ofNode.get(message.getBodyCase());
+            Service nodeService = nodeServices.get(message.getBodyCase());
             int partition = request.partition();
-            if (atOnce != null) {
-                serve(atOnce, request);
+            if (nodeService != null) {
+                serve(nodeService, request);
             } else if (Integer.compareUnsigned(partition, setup.partitions()) >= 0) {
-                request.refuse(PeerStatus.PEER_NOT_A_REPLICA);
+                request.reject(PeerStatus.PEER_NOT_A_REPLICA);
             } else {
                 int loop = partition % byLoop.length;
-                List<PeerRequest> ofLoop = byLoop[loop];
-                if (ofLoop == null) {
-                    ofLoop = new ArrayList<>(messages.size());
-                    byLoop[loop] = ofLoop;
+                List<PeerRequest> batch = byLoop[loop];
+                if (batch == null) {
+                    batch = new ArrayList<>(messages.size());
+                    byLoop[loop] = batch;
                 }
-                ofLoop.add(request);
+                batch.add(request);
             }
         }
         for (int loop = 0; loop < byLoop.length; loop++) {
-            List<PeerRequest> ofLoop = byLoop[loop];
-            if (ofLoop != null) {
-                post(setup.node().loops().get(loop), ofLoop);
+            List<PeerRequest> batch = byLoop[loop];
+            if (batch != null) {
+                post(setup.node().loops().get(loop), batch);
             }
         }
     }
 
     private void post(Loop loop, List<PeerRequest> requests) {
-        long arrived = setup.node().clock().nanos();
-        if (!loop.offer(() -> requests.forEach(request -> serveInTime(loop, request, arrived)))) {
+        long arrivalNanos = setup.node().clock().nanos();
+        if (!loop.offer(() -> requests.forEach(request -> serveWhenRingReady(loop, request, arrivalNanos)))) {
             setup.overloaded().run();
-            requests.forEach(request -> request.refuse(PeerStatus.PEER_OVERLOADED));
+            requests.forEach(request -> request.reject(PeerStatus.PEER_OVERLOADED));
         }
     }
 
     // --- on the loop
 
-    private void serveInTime(Loop loop, PeerRequest request, long arrived) {
-        if (setup.node().clock().nanos() - arrived > request.deadlineNanos()) {
-            request.refuse(PeerStatus.PEER_EXPIRED);
+    private void serveWhenRingReady(Loop loop, PeerRequest request, long arrivalNanos) {
+        if (setup.node().clock().nanos() - arrivalNanos > request.timeoutNanos()) {
+            request.reject(PeerStatus.PEER_EXPIRED);
             return;
         }
         Ring ring = setup.node().rings().get();
         if (ring == null || ring.epoch() < request.epoch()) {
-            loop.after(RING_POLL_NANOS, () -> serveInTime(loop, request, arrived));
+            loop.schedule(RING_POLL_NANOS, () -> serveWhenRingReady(loop, request, arrivalNanos));
             return;
         }
-        Service service = ofPartitions.get(request.message().getBodyCase());
+        Service service = partitionServices.get(request.message().getBodyCase());
         if (service == null) {
-            request.refuse(PeerStatus.PEER_FAILED);
+            request.reject(PeerStatus.PEER_FAILED);
         } else {
             serve(service, request);
         }
@@ -114,9 +114,9 @@ public final class RequestTable implements PeerRequestHandler {
     private void serve(Service service, PeerRequest request) {
         try {
             service.serve(request);
-        } catch (UnreadableException bad) {
-            setup.node().peers().unreadable(request.storeId(), bad);
-            request.refuse(PeerStatus.PEER_FAILED);
+        } catch (MalformedMessageException bad) {
+            setup.node().peers().reportMalformed(request.storeId(), bad);
+            request.reject(PeerStatus.PEER_FAILED);
         }
     }
 

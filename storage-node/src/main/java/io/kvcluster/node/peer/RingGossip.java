@@ -10,25 +10,25 @@ import io.kvcluster.proto.ring.RingTable;
  * Peer loop only.
  */
 final class RingGossip {
-    private final PeerWiring wiring;
+    private final PeerContext wiring;
 
-    RingGossip(PeerWiring wiring) {
+    RingGossip(PeerContext wiring) {
         this.wiring = wiring;
     }
 
     /** Called after the peer has reported its ring epoch. */
-    void exchange(Session session, Peer peer) {
+    void syncRing(LinkSession session, Peer peer) {
         if (peer.ringEpoch > 0) {
-            wiring.rings().observed(peer.storeId, peer.ringEpoch, peer.ringHash);
+            wiring.rings().onRingReported(peer.storeId, peer.ringEpoch, peer.ringHash);
         }
         RingTable ours = wiring.rings().table();
         long ourEpoch = ours == null ? 0 : ours.getEpoch();
-        if (peer.ringEpoch > ourEpoch && peer.ringAsked < peer.ringEpoch) {
-            peer.ringAsked = peer.ringEpoch;
-            session.offerSystem(FailureDetector.heartbeat(wiring));
+        if (peer.ringEpoch > ourEpoch && peer.ringEpochRequested < peer.ringEpoch) {
+            peer.ringEpochRequested = peer.ringEpoch;
+            session.offerSystem(FailureDetector.buildHeartbeat(wiring));
         }
-        if (ours != null && peer.ringEpoch < ourEpoch && peer.ringSent < ourEpoch) {
-            peer.ringSent = ourEpoch;
+        if (ours != null && peer.ringEpoch < ourEpoch && peer.ringEpochSent < ourEpoch) {
+            peer.ringEpochSent = ourEpoch;
             session.offerSystem(PeerMessage.newBuilder()
                     .setEpoch(ourEpoch)
                     .setRingUpdate(RingUpdate.newBuilder().setRing(ours))
@@ -36,7 +36,7 @@ final class RingGossip {
         }
     }
 
-    void received(Peer from, RingUpdate update) {
-        wiring.rings().offered(from.storeId, update.getRing());
+    void onRingUpdate(Peer from, RingUpdate update) {
+        wiring.rings().onRingReceived(from.storeId, update.getRing());
     }
 }

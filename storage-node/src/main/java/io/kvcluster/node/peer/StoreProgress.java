@@ -1,6 +1,6 @@
 package io.kvcluster.node.peer;
 
-import io.kvcluster.node.peer.Handshake.Known;
+import io.kvcluster.node.peer.Handshake.Progress;
 
 /**
  * Tracks the highest incarnation and durable LSN that a store has reported, to detect restored volumes.
@@ -11,24 +11,24 @@ import io.kvcluster.node.peer.Handshake.Known;
  */
 final class StoreProgress {
     private final long handshakeNanos;
-    private Known most = Known.NOTHING;
-    private long lately;
-    private long latelySinceNanos;
-    private long before;
+    private Progress highest = Progress.UNKNOWN;
+    private long recentLsn;
+    private long recentSinceNanos;
+    private long previousLsn;
 
     /** @param handshakeNanos the maximum age of a report when it is validated */
     StoreProgress(long handshakeNanos, long nowNanos) {
         this.handshakeNanos = handshakeNanos;
-        this.latelySinceNanos = nowNanos;
+        this.recentSinceNanos = nowNanos;
     }
 
-    Known most() {
-        return most;
+    Progress highest() {
+        return highest;
     }
 
-    void told(int incarnation, long durableLsn, long nowNanos) {
-        age(nowNanos);
-        most = most.plus(incarnation, durableLsn);
+    void update(int incarnation, long durableLsn, long nowNanos) {
+        rotate(nowNanos);
+        highest = highest.max(incarnation, durableLsn);
     }
 
     /**
@@ -36,16 +36,16 @@ final class StoreProgress {
      *
      * @param linked whether another link to the store is open
      */
-    Known least(boolean linked, long nowNanos) {
-        age(nowNanos);
-        return linked ? new Known(most.incarnation(), before) : most;
+    Progress minimum(boolean linked, long nowNanos) {
+        rotate(nowNanos);
+        return linked ? new Progress(highest.incarnation(), previousLsn) : highest;
     }
 
-    private void age(long nowNanos) {
-        if (nowNanos - latelySinceNanos >= handshakeNanos) {
-            before = lately;
-            lately = most.durableLsn();
-            latelySinceNanos = nowNanos;
+    private void rotate(long nowNanos) {
+        if (nowNanos - recentSinceNanos >= handshakeNanos) {
+            previousLsn = recentLsn;
+            recentLsn = highest.durableLsn();
+            recentSinceNanos = nowNanos;
         }
     }
 }

@@ -11,7 +11,7 @@ final class UnreachableLink extends GrpcLink {
     UnreachableLink(EventLoop eventLoop, String address, String why, Transport.Listener<PeerFrame> owner) {
         super(eventLoop);
         this.address = address;
-        listener(owner);
+        setListener(owner);
         onEventLoopLater(() -> callClosed("address \"" + address + "\" cannot be dialled: " + why));
     }
 

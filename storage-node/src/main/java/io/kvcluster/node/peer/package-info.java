@@ -16,7 +16,7 @@
  * number, and its response the next number. Partition, epoch and deadline are in the message header.
  * <li>Register a handler in the {@link io.kvcluster.node.peer.RequestTable}. The handler must respond to or reject each
  * {@link io.kvcluster.node.peer.PeerRequest}.
- * <li>Send the request with {@link io.kvcluster.node.peer.Peers#ask}. Older releases do not respond to unknown
+ * <li>Send the request with {@link io.kvcluster.node.peer.Peers#sendRequest}. Older releases do not respond to unknown
  * requests, so check {@link io.kvcluster.node.peer.Peers#protocol} first.
  * </ol>
  */

@@ -1,9 +1,9 @@
 package io.kvcluster.node.repair;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
-import io.kvcluster.node.peer.Received;
-import io.kvcluster.node.peer.UnreadableException;
+import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.hints.HintLog;
 import io.kvcluster.node.storage.hints.HintLog.Hint;
@@ -34,27 +34,27 @@ final class HintReplay {
     private static final Logger LOG = LoggerFactory.getLogger(HintReplay.class);
 
     /** Smaller records are sent without a digest check, which would cost about as much as sending them. */
-    private static final int ASK_FROM_BYTES = 512;
+    private static final int DIGEST_CHECK_MIN_BYTES = 512;
 
     /** After a digest mismatch, the number of records of that partition to send without a check. */
-    private static final int UNASKED = 8;
+    private static final int SENDS_PER_DIGEST_CHECK = 8;
 
-    private final RepairSetup setup;
+    private final RepairContext setup;
     private final RepairEvents events;
-    private final RepairQueries queries;
+    private final RepairClient client;
     private final Loop loop;
     private final String storeId;
     private final boolean expiredOnly;
-    private final BiConsumer<Integer, String> dirty;
+    private final BiConsumer<Integer, String> markDirty;
     private final Runnable done;
 
     private HintLog.Page page = new HintLog.Page(List.of(), 0, Set.of(), true);
     private boolean[] settled = {};
     /** Per partition, the number of records to send before the next digest check. */
-    private final Map<Integer, Integer> unasked = new HashMap<>();
+    private final Map<Integer, Integer> sendsUntilCheck = new HashMap<>();
 
     private int next;
-    private int underWay;
+    private int inFlight;
     private long notBeforeNanos;
     private boolean stopped;
     private boolean sleeping;
@@ -62,26 +62,26 @@ final class HintReplay {
 
     /**
      * @param expiredOnly only discard expired hints, because the store is unreachable
-     * @param dirty called with each partition that needs a repair session with the store; the partition may belong to
+     * @param markDirty called with each partition that needs a repair session with the store; the partition may belong to
      *     any loop
      * @param done runs once, when no hints remain or the replay cannot continue for now
      */
     HintReplay(
-            RepairSetup setup,
+            RepairContext setup,
             RepairEvents events,
-            RepairQueries queries,
+            RepairClient client,
             Loop loop,
             String storeId,
             boolean expiredOnly,
-            BiConsumer<Integer, String> dirty,
+            BiConsumer<Integer, String> markDirty,
             Runnable done) {
         this.setup = setup;
         this.events = events;
-        this.queries = queries;
+        this.client = client;
         this.loop = loop;
         this.storeId = storeId;
         this.expiredOnly = expiredOnly;
-        this.dirty = dirty;
+        this.markDirty = markDirty;
         this.done = done;
     }
 
@@ -92,30 +92,30 @@ final class HintReplay {
     private void nextPage(long after) {
         setup.hints().page(HintWriter.target(storeId), after, setup.config().hintPage(), loop, result -> {
             switch (result) {
-                case HintLog.PageResult.CannotSay _ -> done.run();
-                case HintLog.Page got -> begin(got);
+                case HintLog.PageResult.Unavailable _ -> done.run();
+                case HintLog.Page loaded -> startPage(loaded);
             }
         });
     }
 
-    private void begin(HintLog.Page got) {
-        page = got;
-        settled = new boolean[got.hints().size()];
+    private void startPage(HintLog.Page loaded) {
+        page = loaded;
+        settled = new boolean[loaded.hints().size()];
         next = 0;
         stopped = false;
         pageEnded = false;
-        got.lost().forEach(partition -> giveUp(partition));
-        more();
+        loaded.lost().forEach(partition -> discardHint(partition));
+        sendMore();
     }
 
-    private void more() {
+    private void sendMore() {
         while (!stopped
                 && !sleeping
                 && next < settled.length
-                && underWay < setup.config().window()) {
+                && inFlight < setup.config().window()) {
             Hint hint = page.hints().get(next);
-            if (tooOld(hint)) {
-                giveUp(hint.partition());
+            if (isExpired(hint)) {
+                discardHint(hint.partition());
                 settled[next++] = true;
                 continue;
             }
@@ -123,96 +123,96 @@ final class HintReplay {
                 stopped = true;
                 break;
             }
-            long wait = queries.waitNanos(notBeforeNanos);
+            long wait = client.waitNanos(notBeforeNanos);
             if (wait > 0) {
                 sleeping = true;
-                loop.after(wait, () -> {
+                loop.schedule(wait, () -> {
                     sleeping = false;
-                    more();
+                    sendMore();
                 });
                 return;
             }
-            underWay++;
-            give(next++, hint);
+            inFlight++;
+            deliver(next++, hint);
         }
-        if (underWay == 0 && !pageEnded && (stopped || next == settled.length)) {
+        if (inFlight == 0 && !pageEnded && (stopped || next == settled.length)) {
             pageEnded = true;
             endPage();
         }
     }
 
-    private boolean tooOld(Hint hint) {
+    private boolean isExpired(Hint hint) {
         long ageMillis = setup.node().clock().wallMillis() - Hlc.millis(hint.hlc());
         return ageMillis > setup.config().hintWindow().toMillis();
     }
 
-    private void give(int index, Hint hint) {
-        int left = unasked.getOrDefault(hint.partition(), 0);
-        if (hint.record().length < ASK_FROM_BYTES || left > 0) {
-            unasked.put(hint.partition(), Math.max(0, left - 1));
+    private void deliver(int index, Hint hint) {
+        int left = sendsUntilCheck.getOrDefault(hint.partition(), 0);
+        if (hint.record().length < DIGEST_CHECK_MIN_BYTES || left > 0) {
+            sendsUntilCheck.put(hint.partition(), Math.max(0, left - 1));
             send(index, hint);
             return;
         }
-        ReadRequest question = ReadRequest.newBuilder()
+        ReadRequest request = ReadRequest.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(hint.key().bytes()))
                 .setRepair(true)
                 .setDigestOnly(true)
                 .build();
-        queries.ask(
+        client.sendRequest(
                 storeId,
                 hint.partition(),
-                PeerMessage.newBuilder().setReadRequest(question),
+                PeerMessage.newBuilder().setReadRequest(request),
                 0,
-                message -> told(index, hint, message.getReadAnswer()),
-                why -> notTold(index, hint, why));
+                message -> onDigest(index, hint, message.getReadAnswer()),
+                failure -> onDigestFailed(index, hint, failure));
     }
 
-    private void told(int index, Hint hint, ReadAnswer answer) {
+    private void onDigest(int index, Hint hint, ReadAnswer response) {
         long digest;
         try {
-            digest = Received.record(hint.record()).digest();
-        } catch (UnreadableException bad) {
+            digest = PeerValueDecoder.record(hint.record()).digest();
+        } catch (MalformedMessageException bad) {
             LOG.error(
                     "Discarding a corrupt hint for store {}; partition {} will be repaired by anti-entropy instead: {}",
                     storeId,
                     hint.partition(),
                     bad.getMessage());
-            underWay--;
-            giveUp(hint.partition());
+            inFlight--;
+            discardHint(hint.partition());
             settled[index] = true;
-            more();
+            sendMore();
             return;
         }
-        if (answer.getDigest() == digest) {
-            underWay--;
-            unasked.put(hint.partition(), 0);
+        if (response.getDigest() == digest) {
+            inFlight--;
+            sendsUntilCheck.put(hint.partition(), 0);
             events.hintReplayed();
             settled[index] = true;
-            more();
+            sendMore();
         } else {
-            unasked.put(hint.partition(), UNASKED);
+            sendsUntilCheck.put(hint.partition(), SENDS_PER_DIGEST_CHECK);
             send(index, hint);
         }
     }
 
-    private void notTold(int index, Hint hint, PeerFailure why) {
-        if (why.isRefusal()) {
-            unasked.put(hint.partition(), UNASKED);
+    private void onDigestFailed(int index, Hint hint, PeerFailure failure) {
+        if (failure.isRefusal()) {
+            sendsUntilCheck.put(hint.partition(), SENDS_PER_DIGEST_CHECK);
             send(index, hint);
         } else {
-            notTaken(index, hint, why);
+            onSendFailed(index, hint, failure);
         }
     }
 
-    private void notTaken(int index, Hint hint, PeerFailure why) {
-        underWay--;
-        if (why == PeerFailure.NOT_A_REPLICA || why == PeerFailure.FAILED) {
-            giveUp(hint.partition());
+    private void onSendFailed(int index, Hint hint, PeerFailure failure) {
+        inFlight--;
+        if (failure == PeerFailure.NOT_A_REPLICA || failure == PeerFailure.FAILED) {
+            discardHint(hint.partition());
             settled[index] = true;
         } else {
             stopped = true;
         }
-        more();
+        sendMore();
     }
 
     private void send(int index, Hint hint) {
@@ -221,27 +221,27 @@ final class HintReplay {
                 .setRecord(UnsafeByteOperations.unsafeWrap(hint.record()))
                 .setWriteBack(true)
                 .build();
-        queries.ask(
+        client.sendRequest(
                 storeId,
                 hint.partition(),
                 PeerMessage.newBuilder().setWriteRequest(request),
                 request.getSerializedSize(),
-                message -> taken(index, message.getWriteAnswer()),
-                why -> notTaken(index, hint, why));
+                message -> onDelivered(index, message.getWriteAnswer()),
+                failure -> onSendFailed(index, hint, failure));
     }
 
-    private void taken(int index, WriteAnswer answer) {
-        underWay--;
+    private void onDelivered(int index, WriteAnswer response) {
+        inFlight--;
         notBeforeNanos =
-                Math.max(notBeforeNanos, queries.nanos() + TimeUnit.MILLISECONDS.toNanos(answer.getPauseMillis()));
+                Math.max(notBeforeNanos, client.nanos() + TimeUnit.MILLISECONDS.toNanos(response.getPauseMillis()));
         events.hintReplayed();
         settled[index] = true;
-        more();
+        sendMore();
     }
 
-    private void giveUp(int partition) {
+    private void discardHint(int partition) {
         events.hintDropped();
-        dirty.accept(partition, storeId);
+        markDirty.accept(partition, storeId);
     }
 
     private void endPage() {
@@ -249,12 +249,12 @@ final class HintReplay {
         while (prefix < settled.length && settled[prefix]) {
             prefix++;
         }
-        boolean whole = prefix == settled.length;
-        long upTo = whole
+        boolean pageComplete = prefix == settled.length;
+        long upTo = pageComplete
                 ? page.upTo()
                 : prefix == 0 ? 0 : page.hints().get(prefix - 1).id();
         Runnable after = () -> {
-            if (whole && !page.last()) {
+            if (pageComplete && !page.last()) {
                 nextPage(page.upTo());
             } else {
                 done.run();
@@ -263,7 +263,7 @@ final class HintReplay {
         if (upTo == 0) {
             after.run();
         } else {
-            setup.hints().done(HintWriter.target(storeId), upTo, loop, after);
+            setup.hints().acknowledge(HintWriter.target(storeId), upTo, loop, after);
         }
     }
 }

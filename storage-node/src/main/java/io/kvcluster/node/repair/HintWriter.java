@@ -11,10 +11,10 @@ import java.util.HexFormat;
  * Runs on the partition's loop.
  */
 final class HintWriter {
-    private final RepairSetup setup;
+    private final RepairContext setup;
     private final RepairEvents events;
 
-    HintWriter(RepairSetup setup, RepairEvents events) {
+    HintWriter(RepairContext setup, RepairEvents events) {
         this.setup = setup;
         this.events = events;
     }
@@ -27,7 +27,7 @@ final class HintWriter {
         return HexFormat.of().toHexDigits(target);
     }
 
-    void missed(PartitionRepair partition, Key key, byte[] record, long hlc, String storeId, Loop loop) {
+    void storeHint(PartitionRepair partition, Key key, byte[] record, long hlc, String storeId, Loop loop) {
         Ring ring = setup.node().rings().get();
         if (ring == null || !ring.isHolder(partition.partition(), storeId)) {
             events.hintDropped();
@@ -35,14 +35,14 @@ final class HintWriter {
         }
         setup.hints().append(target(storeId), partition.partition(), key, record, hlc, loop, result -> {
             switch (result) {
-                case HintLog.AppendResult.Kept _ -> events.hintStored();
-                case HintLog.AppendResult.Full _ -> lost(partition, storeId);
-                case HintLog.AppendResult.Refused _ -> lost(partition, storeId);
+                case HintLog.AppendResult.Stored _ -> events.hintStored();
+                case HintLog.AppendResult.Full _ -> onHintDropped(partition, storeId);
+                case HintLog.AppendResult.Refused _ -> onHintDropped(partition, storeId);
             }
         });
     }
 
-    private void lost(PartitionRepair partition, String storeId) {
+    private void onHintDropped(PartitionRepair partition, String storeId) {
         events.hintDropped();
         partition.markDirty(storeId);
     }

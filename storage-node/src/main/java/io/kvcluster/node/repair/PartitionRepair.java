@@ -1,13 +1,13 @@
 package io.kvcluster.node.repair;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.repair.CopyState.Absent;
-import io.kvcluster.node.repair.CopyState.Healed;
-import io.kvcluster.node.repair.CopyState.Held;
-import io.kvcluster.node.repair.CopyState.Outdated;
-import io.kvcluster.node.repair.CopyState.Suspect;
-import io.kvcluster.node.repair.CopyState.Trusted;
-import io.kvcluster.node.replica.RepairSide;
+import io.kvcluster.node.repair.LocalReplicaState.Absent;
+import io.kvcluster.node.repair.LocalReplicaState.Assigned;
+import io.kvcluster.node.repair.LocalReplicaState.Draining;
+import io.kvcluster.node.repair.LocalReplicaState.Repaired;
+import io.kvcluster.node.repair.LocalReplicaState.Suspect;
+import io.kvcluster.node.repair.LocalReplicaState.Trusted;
+import io.kvcluster.node.replica.RepairableReplica;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.peer.ExchangeDone;
 import io.kvcluster.proto.ring.Member;
@@ -21,35 +21,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The repair state of one local replica: its lifecycle ({@link CopyState}), its session schedule ({@link
- * ExchangeCalendar}) and its watermark ({@link WatermarkProgress}). Runs on the partition's loop.
+ * The repair state of one local replica: its lifecycle ({@link LocalReplicaState}), its session schedule ({@link
+ * SessionSchedule}) and its watermark ({@link WatermarkProgress}). Runs on the partition's loop.
  */
 final class PartitionRepair {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRepair.class);
 
-    private final RepairSetup setup;
+    private final RepairContext setup;
     private final RepairEvents events;
-    private final RepairSide side;
-    private final ExchangeCalendar calendar;
+    private final RepairableReplica replica;
+    private final SessionSchedule schedule;
     private final WatermarkProgress watermark;
-    private CopyState state = new Absent(0);
+    private LocalReplicaState state = new Absent(0);
     private long collectedUpTo;
 
     /** @param firstDueNanos due time of the first sessions after startup */
-    PartitionRepair(RepairSetup setup, RepairEvents events, RepairSide side, long firstDueNanos) {
+    PartitionRepair(RepairContext setup, RepairEvents events, RepairableReplica replica, long firstDueNanos) {
         this.setup = setup;
         this.events = events;
-        this.side = side;
-        this.calendar = new ExchangeCalendar(setup, firstDueNanos);
-        this.watermark = new WatermarkProgress(side, calendar, this::suspect);
+        this.replica = replica;
+        this.schedule = new SessionSchedule(setup, firstDueNanos);
+        this.watermark = new WatermarkProgress(replica, schedule, this::suspect);
     }
 
-    RepairSide side() {
-        return side;
+    RepairableReplica replica() {
+        return replica;
     }
 
-    ExchangeCalendar calendar() {
-        return calendar;
+    SessionSchedule schedule() {
+        return schedule;
     }
 
     WatermarkProgress watermark() {
@@ -57,7 +57,7 @@ final class PartitionRepair {
     }
 
     int partition() {
-        return side.partition();
+        return replica.partition();
     }
 
     // --- replica state
@@ -66,65 +66,65 @@ final class PartitionRepair {
      * Updates the state from the ring and the store. Returns false if this store has no replica, or has one that must
      * be drained first.
      */
-    boolean follow(Ring ring) {
+    boolean applyRing(Ring ring) {
         boolean holder = ring.isHolder(partition(), setup.node().storeId());
-        boolean begins =
-                ring.joins(partition(), setup.node().storeId()) && side.copyBegun() != ring.copyEpoch(partition());
-        if (!holder || begins) {
-            calendar.clear();
-            watermark.forget();
-            boolean outdated = begins || side.keys() > 0 || side.suspect();
-            state = outdated ? new Outdated() : state instanceof Absent ? state : new Absent(0);
+        boolean mustStartCopy =
+                ring.joins(partition(), setup.node().storeId()) && replica.copyEpoch() != ring.copyEpoch(partition());
+        if (!holder || mustStartCopy) {
+            schedule.clear();
+            watermark.clear();
+            boolean outdated = mustStartCopy || replica.keys() > 0 || replica.suspect();
+            state = outdated ? new Draining() : state instanceof Absent ? state : new Absent(0);
             return false;
         }
         long changedEpoch = ring.changedEpoch(partition());
-        boolean changed = !isUnder(changedEpoch);
+        boolean changed = !isAtEpoch(changedEpoch);
         if (changed) {
-            state = state.under(changedEpoch);
-            calendar.giveBack();
-            watermark.restart();
+            state = state.atEpoch(changedEpoch);
+            schedule.releaseReservation();
+            watermark.resetSessions();
             if (suspect()) {
                 // The session results were reset, and the replica serves no reads until it has new ones.
-                calendar.markAllDirty();
+                schedule.markAllDirty();
             }
         }
-        calendar.follow(ring.holders(partition()));
-        followSuspicion();
-        if (changed && (proves(ring) || changedEpoch == ring.recoveryEpoch())) {
-            calendar.markAllDueNow();
+        schedule.updatePairs(ring.holders(partition()));
+        updateSuspectState();
+        if (changed && (isCopyTarget(ring) || changedEpoch == ring.recoveryEpoch())) {
+            schedule.markAllDueNow();
         }
-        if (watermark.takeUncounted(this::othersGaveUp)) {
-            calendar.markAllDirty();
+        if (watermark.pollUncountedRetry(this::othersDrained)) {
+            schedule.markAllDirty();
         }
         return true;
     }
 
-    private boolean isUnder(long changedEpoch) {
-        return state instanceof Held held && held.changedEpoch() == changedEpoch;
+    private boolean isAtEpoch(long changedEpoch) {
+        return state instanceof Assigned held && held.changedEpoch() == changedEpoch;
     }
 
     /**
      * Returns true if this store is a target replica in the copy phase of a move. Reads may use the target replicas
      * only after it has completed sessions with the source replicas.
      */
-    private boolean proves(Ring ring) {
+    private boolean isCopyTarget(Ring ring) {
         return ring.moves(partition())
                 && ring.move(partition()).getPhase() == MovePhase.COPY
                 && ring.isTarget(partition(), setup.node().storeId());
     }
 
-    private void followSuspicion() {
-        if (state instanceof Trusted(long changedEpoch) && side.suspect()) {
+    private void updateSuspectState() {
+        if (state instanceof Trusted(long changedEpoch) && replica.suspect()) {
             state = new Suspect(changedEpoch);
-            side.newLife();
-            side.resetTree();
-            calendar.pairs().forEach(Pair::forgetCover);
-            calendar.markAllDirty();
+            replica.nextGeneration();
+            replica.resetTree();
+            schedule.pairs().forEach(ReplicaPair::resetResults);
+            schedule.markAllDirty();
         }
     }
 
-    boolean held() {
-        return state instanceof Held;
+    boolean isAssigned() {
+        return state instanceof Assigned;
     }
 
     boolean suspect() {
@@ -135,17 +135,17 @@ final class PartitionRepair {
      * Returns true if the local data must be drained and deleted, because this store left the partition or is joining
      * it with old data.
      */
-    boolean isOutdated() {
-        return state instanceof Outdated;
+    boolean isDraining() {
+        return state instanceof Draining;
     }
 
     /**
      * Returns true if the ring does not assign the partition to this store, and the store has neither data nor pending
      * writes for it.
      */
-    boolean gaveUp(Ring ring) {
+    boolean isDrained(Ring ring) {
         long changed = ring.changedEpoch(partition());
-        if (state instanceof Absent(long emptyUnder) && emptyUnder != changed && side.isEmpty()) {
+        if (state instanceof Absent(long emptyUnder) && emptyUnder != changed && replica.isEmpty()) {
             state = new Absent(changed);
         }
         return state instanceof Absent(long emptyUnder) && emptyUnder == changed;
@@ -156,34 +156,34 @@ final class PartitionRepair {
      * Otherwise a member might later deliver unique data to some replicas, below a watermark that others have reached.
      * Members whose disk is gone, and stores that are no longer in the ring, are not waited for (ADR 17).
      */
-    boolean othersGaveUp() {
+    boolean othersDrained() {
         Ring ring = setup.node().rings().get();
         return ring != null
                 && ring.members().stream()
                         .filter(member ->
                                 !member.getStoreId().equals(setup.node().storeId()))
                         .filter(member -> !member.getDiskGone())
-                        .allMatch(member ->
-                                setup.node().peers().gaveUpTo(member.getStoreId()) >= ring.changedEpoch(partition()));
+                        .allMatch(member -> setup.node().peers().drainedEpoch(member.getStoreId())
+                                >= ring.changedEpoch(partition()));
     }
 
     /** Returns the partition's change epoch in the current ring, which may be newer than the last applied ring. */
-    long changedEpochNow() {
+    long currentChangedEpoch() {
         Ring ring = setup.node().rings().get();
         return ring == null ? 0 : ring.changedEpoch(partition());
     }
 
-    Collection<Pair> pairs() {
-        return calendar.pairs();
+    Collection<ReplicaPair> pairs() {
+        return schedule.pairs();
     }
 
     /**
      * Returns the stores from which a corrupt record can be restored. For a draining replica these are all replicas in
      * the ring that still have a disk.
      */
-    List<String> others() {
+    List<String> restoreSources() {
         Ring ring = setup.node().rings().get();
-        if (held() || ring == null) {
+        if (isAssigned() || ring == null) {
             return pairs().stream().map(pair -> pair.storeId).toList();
         }
         return ring.holders(partition()).stream()
@@ -194,22 +194,22 @@ final class PartitionRepair {
     }
 
     void markDirty(String storeId) {
-        Pair pair = calendar.pair(storeId);
+        ReplicaPair pair = schedule.pair(storeId);
         if (pair != null) {
-            calendar.markDirty(pair);
+            schedule.markDirty(pair);
         }
     }
 
-    /** See {@link Repair#bring}. */
-    void bring(String storeId) {
-        Pair pair = calendar.pair(storeId);
+    /** See {@link RepairManager#requestStateTransfer}. */
+    void requestStateTransfer(String storeId) {
+        ReplicaPair pair = schedule.pair(storeId);
         if (pair != null) {
-            calendar.markFirst(pair);
+            schedule.markPriority(pair);
         }
     }
 
     /** Reports that versions of a corrupt record are lost, because no replica has them. */
-    void lost(Key key) {
+    void reportLostRecord(Key key) {
         events.damagedRecordLost();
         LOG.error(
                 "Partition {}: discarding corrupt versions of {}, because no other replica has them; their data is lost",
@@ -220,95 +220,100 @@ final class PartitionRepair {
     // --- reports
 
     /** Returns the copy progress of this target replica, or empty if it is not in the copy phase of a move. */
-    Optional<RepairReport.Copy> copy(Ring ring) {
-        if (!held() || !proves(ring)) {
+    Optional<RepairReport.CopyProgress> copyProgress(Ring ring) {
+        if (!isAssigned() || !isCopyTarget(ring)) {
             return Optional.empty();
         }
-        List<String> met = new ArrayList<>();
-        List<String> vouched = new ArrayList<>();
-        if (isUnder(ring.changedEpoch(partition()))) {
-            for (Pair pair : pairs()) {
-                if (pair.met) {
-                    met.add(pair.storeId);
+        List<String> synced = new ArrayList<>();
+        List<String> trustedPeers = new ArrayList<>();
+        if (isAtEpoch(ring.changedEpoch(partition()))) {
+            for (ReplicaPair pair : pairs()) {
+                if (pair.synced) {
+                    synced.add(pair.storeId);
                 }
-                if (pair.proved) {
-                    vouched.add(pair.storeId);
+                if (pair.syncedWithRaftEntries) {
+                    trustedPeers.add(pair.storeId);
                 }
             }
         }
-        return Optional.of(new RepairReport.Copy(
-                partition(), ring.copyEpoch(partition()), !suspect() && !side.suspect(), vouched, met, side.keys()));
+        return Optional.of(new RepairReport.CopyProgress(
+                partition(),
+                ring.copyEpoch(partition()),
+                !suspect() && !replica.suspect(),
+                trustedPeers,
+                synced,
+                replica.keys()));
     }
 
     PartitionReport report(boolean scrubbing) {
-        String with = calendar.drivenWith();
+        String sessionPeer = schedule.localSessionPeer();
         return new PartitionReport(
                 partition(),
-                side.keys(),
-                side.allTombstones(),
-                side.treeReady(),
-                side.treeReady() ? side.tree().root() : 0,
-                Hlc.millis(side.repairedUpTo()),
-                suspect() || side.suspect(),
+                replica.keys(),
+                replica.allTombstones(),
+                replica.isTreeReady(),
+                replica.isTreeReady() ? replica.tree().root() : 0,
+                Hlc.millis(replica.repairedUpTo()),
+                suspect() || replica.suspect(),
                 scrubbing,
-                side.corrupt().size(),
+                replica.corrupt().size(),
                 pairs().stream()
-                        .map(pair -> new PartitionReport.WithStore(
-                                pair.storeId, pair.dirty, pair.storeId.equals(with), pair.lastEndMillis))
+                        .map(pair -> new PartitionReport.PairReport(
+                                pair.storeId, pair.dirty, pair.storeId.equals(sessionPeer), pair.lastCompletedMillis))
                         .toList());
     }
 
     // --- repair sessions
 
     /** Reserves the replica for a session initiated by a peer. Returns false if the peer must retry later. */
-    boolean lend(String storeId) {
-        if (!calendar.lend(storeId)) {
+    boolean tryReserve(String storeId) {
+        if (!schedule.tryReserve(storeId)) {
             return false;
         }
-        Pair pair = calendar.pair(storeId);
+        ReplicaPair pair = schedule.pair(storeId);
         if (pair != null) {
-            pair.lentCounts = othersGaveUp();
+            pair.peerSessionCounts = othersDrained();
         }
         return true;
     }
 
     /** Records a completed session that this replica initiated. */
-    void exchanged(Pair pair, Exchange.End.Complete end) {
+    void onSessionCompleted(ReplicaPair pair, RepairSession.Result.Complete result) {
         Ring ring = setup.node().rings().get();
-        if (ring == null || calendar.pair(pair.storeId) != pair || !isUnder(ring.changedEpoch(partition()))) {
+        if (ring == null || schedule.pair(pair.storeId) != pair || !isAtEpoch(ring.changedEpoch(partition()))) {
             return; // Ignore the result; the next tick starts over with the newer ring.
         }
-        watermark.covered(pair, end.covered(), end.counts());
-        pair.lastEndMillis = setup.node().clock().wallMillis();
-        pair.met = true;
-        pair.vouched |= !end.peerSuspect();
-        pair.proved |= !end.peerSuspect() && !end.peerLacksEntries();
-        if ((suspect() && !pair.vouched) || (proves(ring) && !pair.proved)) {
+        watermark.recordCovered(pair, result.covered(), result.countsForWatermark());
+        pair.lastCompletedMillis = setup.node().clock().wallMillis();
+        pair.synced = true;
+        pair.syncedWithTrusted |= !result.peerSuspect();
+        pair.syncedWithRaftEntries |= !result.peerSuspect() && !result.peerLacksEntries();
+        if ((suspect() && !pair.syncedWithTrusted) || (isCopyTarget(ring) && !pair.syncedWithRaftEntries)) {
             // No message reports when the other replica becomes complete, so the session is retried.
-            calendar.failed(pair);
+            schedule.onFailed(pair);
         } else {
-            calendar.ended(pair);
+            schedule.onCompleted(pair);
         }
-        if (!end.peerSuspect()) {
-            setup.groups().exchanged(partition(), end.applied());
+        if (!result.peerSuspect()) {
+            setup.raftProgress().onStateTransferred(partition(), result.peerAppliedIndex());
         }
-        heal();
-        watermark.inherit(end.peerSuspect() ? 0 : end.repairedUpTo());
-        watermark.consider();
+        tryClearSuspect();
+        watermark.inherit(result.peerSuspect() ? 0 : result.repairedUpTo());
+        watermark.tryAdvance();
     }
 
     /** Records a completed session that the peer initiated. */
-    void exchangedByPeer(String storeId, ExchangeDone end) {
-        Pair pair = calendar.pair(storeId);
+    void onPeerSessionCompleted(String storeId, ExchangeDone result) {
+        ReplicaPair pair = schedule.pair(storeId);
         if (pair == null) {
             return;
         }
-        watermark.proved(end.getCovered());
-        watermark.covered(pair, end.getCovered(), pair.lentCounts);
-        watermark.inherit(end.getRepairedUpTo());
-        pair.lastEndMillis = setup.node().clock().wallMillis();
-        calendar.endedByPeer(pair);
-        watermark.heard(storeId, end.getCoveredWithAll());
+        watermark.recordMaxCovered(result.getCovered());
+        watermark.recordCovered(pair, result.getCovered(), pair.peerSessionCounts);
+        watermark.inherit(result.getRepairedUpTo());
+        pair.lastCompletedMillis = setup.node().clock().wallMillis();
+        schedule.onCompletedByPeer(pair);
+        watermark.recordPeerCoverage(storeId, result.getCoveredWithAll());
     }
 
     // --- suspect replicas
@@ -317,39 +322,39 @@ final class PartitionRepair {
      * Clears the suspect state if enough sessions have completed. Also called on every tick, because the condition can
      * become true when a peer's liveness or the set of replicas changes.
      */
-    void heal() {
+    void tryClearSuspect() {
         Ring ring = setup.node().rings().get();
         if (!(state instanceof Suspect(long changedEpoch)) || ring == null) {
             return;
         }
-        Healers healers = Healers.of(ring, partition(), setup.node().storeId());
-        List<String> vouched = healers.vouched(pairs());
-        if (!healers.areDone(pairs(), setup.node().peers()::isUp)
-                || !setup.groups().hasRecordedDamage(partition())) {
+        RepairQuorum quorum = RepairQuorum.of(ring, partition(), setup.node().storeId());
+        List<String> trustedPeers = quorum.trustedPeers(pairs());
+        if (!quorum.isSatisfied(pairs(), setup.node().peers()::isUp)
+                || !setup.raftProgress().hasRecordedDamage(partition())) {
             return;
         }
-        if (healers.areTooFew(vouched.size())) {
+        if (quorum.mayHaveLostData(trustedPeers.size())) {
             events.possibleLoss();
             LOG.error(
                     "Partition {}: possible data loss: only {} of {} other replicas were not suspect during repair; writes that no remaining replica has are lost",
                     partition(),
-                    vouched.size(),
+                    trustedPeers.size(),
                     pairs().size());
         }
-        state = new Healed(changedEpoch);
-        side.clearSuspicion(() -> healed(healers.joining(), vouched));
+        state = new Repaired(changedEpoch);
+        replica.clearSuspicion(() -> onSuspectCleared(quorum.joining(), trustedPeers));
     }
 
-    private void healed(boolean joining, List<String> vouched) {
-        if (state instanceof Healed(long changedEpoch)) {
+    private void onSuspectCleared(boolean joining, List<String> trustedPeers) {
+        if (state instanceof Repaired(long changedEpoch)) {
             state = new Trusted(changedEpoch);
         }
         if (joining) {
             LOG.info(
                     "Partition {}: the copy of epoch {} is complete and durable, exchanged with {}",
                     partition(),
-                    side.copyBegun(),
-                    vouched);
+                    replica.copyEpoch(),
+                    trustedPeers);
         } else {
             LOG.info("Partition {}: the replica is repaired and serves reads again", partition());
         }
@@ -359,21 +364,21 @@ final class PartitionRepair {
      * Handles a peer's watermark that has overtaken this replica. The replica is durably marked suspect, then emptied
      * and copied again.
      */
-    void passed(long repairedUpTo, String by) {
-        if (side.empty(() -> {})) {
+    void onOvertakenByWatermark(long repairedUpTo, String storeId) {
+        if (replica.empty(() -> {})) {
             LOG.warn(
                     "Partition {}: watermark {} of store {} advanced while this replica was absent; deleting the local data and copying the partition again",
                     partition(),
                     Hlc.text(repairedUpTo),
-                    by);
+                    storeId);
         }
     }
 
     // --- promises, the watermark and tombstones
 
     /** Records that the store rejects client writes at or below the given timestamp. */
-    void promisedBy(String storeId, long upTo) {
-        Pair pair = calendar.pair(storeId);
+    void recordPromise(String storeId, long upTo) {
+        ReplicaPair pair = schedule.pair(storeId);
         if (pair != null) {
             pair.promised = Math.max(pair.promised, upTo);
         }
@@ -385,28 +390,32 @@ final class PartitionRepair {
     }
 
     /** Advances the watermark of a partition with a single replica, where it equals the replica's own promise. */
-    void considerAlone() {
-        if (state instanceof Held held && pairs().isEmpty() && side.treeReady() && othersGaveUp()) {
+    void advanceSingleReplicaWatermark() {
+        if (state instanceof Assigned held && pairs().isEmpty() && replica.isTreeReady() && othersDrained()) {
             long lag = setup.config().coverLag().toMillis() << Hlc.COUNTER_BITS;
-            side.promise(side.now() - lag, upTo -> {
-                if (isUnder(held.changedEpoch())) {
-                    watermark.promisedAlone(upTo);
+            replica.promise(replica.now() - lag, upTo -> {
+                if (isAtEpoch(held.changedEpoch())) {
+                    watermark.recordSingleReplicaPromise(upTo);
                 }
             });
         }
     }
 
     /** Returns true if the partition is moving. Tombstones are then kept for the joining and leaving replicas. */
-    boolean movesNow() {
+    boolean isMoving() {
         Ring ring = setup.node().rings().get();
         return ring != null && ring.moves(partition());
     }
 
     boolean collectionDue() {
-        return held() && !suspect() && side.tombstones() > 0 && side.repairedUpTo() > collectedUpTo && !movesNow();
+        return isAssigned()
+                && !suspect()
+                && replica.tombstones() > 0
+                && replica.repairedUpTo() > collectedUpTo
+                && !isMoving();
     }
 
-    void collected(long upTo) {
+    void onCollected(long upTo) {
         collectedUpTo = upTo;
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
  * An immutable snapshot of the repair state of one local replica.
  *
  * @param keys number of keys, including tombstones
- * @param tree whether the Merkle tree is built; otherwise the root is meaningless
+ * @param treeReady whether the Merkle tree is built; otherwise the root is meaningless
  * @param root Merkle root hash; replicas with equal roots have equal data
  * @param repairedUpToMillis the watermark as Unix time; initially 0
  * @param scrubbing whether a scrub is running or queued
@@ -16,13 +16,13 @@ public record PartitionReport(
         int partition,
         long keys,
         long tombstones,
-        boolean tree,
+        boolean treeReady,
         long root,
         long repairedUpToMillis,
         boolean suspect,
         boolean scrubbing,
         int damaged,
-        List<WithStore> pairs) {
+        List<PairReport> pairs) {
     public PartitionReport {
         pairs = List.copyOf(pairs);
     }
@@ -34,5 +34,5 @@ public record PartitionReport(
      * @param running whether a locally initiated session is running
      * @param lastMillis Unix time at which the last session completed; 0 if none since startup
      */
-    public record WithStore(String storeId, boolean dirty, boolean running, long lastMillis) {}
+    public record PairReport(String storeId, boolean dirty, boolean running, long lastMillis) {}
 }

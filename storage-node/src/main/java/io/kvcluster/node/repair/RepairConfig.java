@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param coverLag a session covers only data older than this, so that in-flight client writes are not rejected and no
  *     in-flight read holds a response that predates a collected tombstone. Must be at least the longest request
  *     deadline plus twice the maximum clock offset
- * @param askDeadline timeout of one request to a peer
+ * @param requestTimeout timeout of one request to a peer
  * @param bytesPerSecond per-loop limit on bytes sent and received for the sessions and hint replays that the loop
  *     initiates
  * @param scrubBytesPerSecond per-loop limit on disk reads during a scrub
@@ -29,7 +29,7 @@ public record RepairConfig(
         Duration retryAfter,
         Duration retryMax,
         Duration coverLag,
-        Duration askDeadline,
+        Duration requestTimeout,
         long bytesPerSecond,
         long scrubBytesPerSecond,
         int window,
@@ -40,7 +40,7 @@ public record RepairConfig(
         positive("tick", tick);
         positive("interval", interval);
         positive("retryAfter", retryAfter);
-        positive("requestTimeout", askDeadline);
+        positive("requestTimeout", requestTimeout);
         positive("hintWindow", hintWindow);
         require(!startSpread.isNegative(), "startSpread", startSpread, "zero or positive");
         require(!coverLag.isNegative(), "coverLag", coverLag, "zero or positive");

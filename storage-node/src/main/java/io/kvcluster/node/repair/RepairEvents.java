@@ -3,7 +3,7 @@ package io.kvcluster.node.repair;
 /** Repair events for telemetry. Called on core loops, so implementations must be cheap. */
 public interface RepairEvents {
     /** The result of a repair session. */
-    enum ExchangeEnd {
+    enum SessionOutcome {
         EQUAL,
         REPAIRED,
         FAILED
@@ -16,13 +16,13 @@ public interface RepairEvents {
     /** A hint was discarded, because a limit was reached, it expired or its target left. */
     void hintDropped();
 
-    void exchangeEnded(ExchangeEnd end);
+    void sessionEnded(SessionOutcome end);
 
     /** A differing record was pushed to or pulled from a replica. */
     void keyRepaired();
 
     /** Bytes were sent or received for a repair session or hint replay. */
-    void bytesMoved(int bytes);
+    void bytesTransferred(int bytes);
 
     void tombstonesCollected(int keys);
 
@@ -49,13 +49,13 @@ public interface RepairEvents {
         public void hintDropped() {}
 
         @Override
-        public void exchangeEnded(ExchangeEnd end) {}
+        public void sessionEnded(SessionOutcome end) {}
 
         @Override
         public void keyRepaired() {}
 
         @Override
-        public void bytesMoved(int bytes) {}
+        public void bytesTransferred(int bytes) {}
 
         @Override
         public void tombstonesCollected(int keys) {}

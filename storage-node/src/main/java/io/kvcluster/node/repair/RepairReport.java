@@ -13,10 +13,10 @@ import java.util.List;
  * @param tombstones number of keys that have only tombstones or expiring versions
  * @param damaged number of known corrupt records that have not been restored yet
  * @param repairedUpToMillis the lowest local watermark as Unix time; 0 if a partition has none yet
- * @param oldestExchangeMillis Unix time of the last session of the least recently repaired pair; 0 if a pair has had
+ * @param oldestSessionMillis Unix time of the last session of the least recently repaired pair; 0 if a pair has had
  *     none
  * @param running the running sessions that this node initiated
- * @param toGiveUp number of replicas that must be drained
+ * @param drainingReplicas number of replicas that must be drained
  * @param copies progress of the moves in which this store is a target replica
  */
 public record RepairReport(
@@ -27,11 +27,11 @@ public record RepairReport(
         long tombstones,
         int damaged,
         long repairedUpToMillis,
-        long oldestExchangeMillis,
-        List<Running> running,
+        long oldestSessionMillis,
+        List<RunningSession> running,
         ScrubReport scrub,
-        int toGiveUp,
-        List<Copy> copies) {
+        int drainingReplicas,
+        List<CopyProgress> copies) {
     public static final RepairReport EMPTY =
             new RepairReport(0, 0, 0, 0, 0, 0, 0, 0, List.of(), ScrubReport.NONE, 0, List.of());
 
@@ -44,14 +44,19 @@ public record RepairReport(
      * The progress of a target replica in one move.
      *
      * @param complete whether all data is durable and the replica serves reads
-     * @param exchanged stores that were not suspect and with which a session completed under a ring of the move
-     * @param met all stores with which such a session completed, including suspect ones
+     * @param trustedSources stores that were not suspect and with which a session completed under a ring of the move
+     * @param syncedSources all stores with which such a session completed, including suspect ones
      */
-    public record Copy(
-            int partition, long copyEpoch, boolean complete, List<String> exchanged, List<String> met, long keys) {
-        public Copy {
-            exchanged = List.copyOf(exchanged);
-            met = List.copyOf(met);
+    public record CopyProgress(
+            int partition,
+            long copyEpoch,
+            boolean complete,
+            List<String> trustedSources,
+            List<String> syncedSources,
+            long keys) {
+        public CopyProgress {
+            trustedSources = List.copyOf(trustedSources);
+            syncedSources = List.copyOf(syncedSources);
         }
     }
 
@@ -60,8 +65,8 @@ public record RepairReport(
      *
      * @param sinceMillis start time as Unix time
      */
-    public record Running(int partition, String storeId, long sinceMillis) {
-        static final Running NOTHING = new Running(-1, "", 0);
+    public record RunningSession(int partition, String storeId, long sinceMillis) {
+        static final RunningSession NONE = new RunningSession(-1, "", 0);
     }
 
     RepairReport plus(RepairReport other) {
@@ -71,9 +76,9 @@ public record RepairReport(
         if (other.equals(EMPTY)) {
             return this;
         }
-        List<Running> all = new ArrayList<>(running);
+        List<RunningSession> all = new ArrayList<>(running);
         all.addAll(other.running);
-        List<Copy> allCopies = new ArrayList<>(copies);
+        List<CopyProgress> allCopies = new ArrayList<>(copies);
         allCopies.addAll(other.copies);
         return new RepairReport(
                 partitions + other.partitions,
@@ -83,10 +88,10 @@ public record RepairReport(
                 tombstones + other.tombstones,
                 damaged + other.damaged,
                 Math.min(repairedUpToMillis, other.repairedUpToMillis),
-                Math.min(oldestExchangeMillis, other.oldestExchangeMillis),
+                Math.min(oldestSessionMillis, other.oldestSessionMillis),
                 all,
                 scrub.plus(other.scrub),
-                toGiveUp + other.toGiveUp,
+                drainingReplicas + other.drainingReplicas,
                 allCopies);
     }
 }

@@ -3,27 +3,27 @@ package io.kvcluster.node.repair;
 /**
  * An immutable snapshot of the most recent scrub.
  *
- * @param left number of remaining partitions; 0 if no scrub is running
+ * @param remaining number of remaining partitions; 0 if no scrub is running
  * @param done number of completed partitions
  * @param damaged number of corrupt records found
  * @param startedMillis Unix time; 0 if there has been no scrub since startup
  * @param endedMillis Unix time; 0 while the scrub is running
  */
 public record ScrubReport(
-        int left, int done, long records, long bytes, long damaged, long startedMillis, long endedMillis) {
+        int remaining, int done, long records, long bytes, long damaged, long startedMillis, long endedMillis) {
     public static final ScrubReport NONE = new ScrubReport(0, 0, 0, 0, 0, 0, 0);
 
-    ScrubReport withLeft(int partitions) {
+    ScrubReport withRemaining(int partitions) {
         return new ScrubReport(partitions, done, records, bytes, damaged, startedMillis, endedMillis);
     }
 
-    ScrubReport read(int moreRecords, long moreBytes, int moreDamaged) {
+    ScrubReport plusRead(int moreRecords, long moreBytes, int moreDamaged) {
         return new ScrubReport(
-                left, done, records + moreRecords, bytes + moreBytes, damaged + moreDamaged, startedMillis, 0);
+                remaining, done, records + moreRecords, bytes + moreBytes, damaged + moreDamaged, startedMillis, 0);
     }
 
-    ScrubReport through() {
-        return new ScrubReport(left, done + 1, records, bytes, damaged, startedMillis, endedMillis);
+    ScrubReport plusPartitionDone() {
+        return new ScrubReport(remaining, done + 1, records, bytes, damaged, startedMillis, endedMillis);
     }
 
     ScrubReport ended(long millis) {
@@ -37,7 +37,7 @@ public record ScrubReport(
         }
         boolean over = endedMillis > 0 && other.endedMillis > 0;
         return new ScrubReport(
-                left + other.left,
+                remaining + other.remaining,
                 done + other.done,
                 records + other.records,
                 bytes + other.bytes,

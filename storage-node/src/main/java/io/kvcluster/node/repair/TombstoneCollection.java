@@ -1,7 +1,7 @@
 package io.kvcluster.node.repair;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.replica.RepairSide;
+import io.kvcluster.node.replica.RepairableReplica;
 import io.kvcluster.proto.peer.ExchangeAnswer;
 import io.kvcluster.proto.peer.ExchangeRequest;
 import io.kvcluster.proto.peer.PeerMessage;
@@ -13,87 +13,86 @@ import java.util.concurrent.TimeUnit;
  * every five seconds, and stops if one is down, suspect or on a different ring. Runs on the partition's loop.
  */
 final class TombstoneCollection {
-    private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final PartitionRepair partition;
-    private final RepairSide side;
-    private final RepairQueries queries;
+    private final RepairableReplica replica;
+    private final RepairClient client;
     private final int rows;
     private final RepairEvents events;
     private final Runnable done;
     private final long watermark;
     private Optional<Key> after = Optional.empty();
-    private long askedNanos;
-    private long askedUnder;
-    private int unanswered;
+    private long probeNanos;
+    private long probeEpoch;
+    private int pendingProbes;
     private boolean ended;
 
-    TombstoneCollection(
-            PartitionRepair partition, RepairQueries queries, int rows, RepairEvents events, Runnable done) {
+    TombstoneCollection(PartitionRepair partition, RepairClient client, int rows, RepairEvents events, Runnable done) {
         this.partition = partition;
-        this.side = partition.side();
-        this.queries = queries;
+        this.replica = partition.replica();
+        this.client = client;
         this.rows = rows;
         this.events = events;
         this.done = done;
-        this.watermark = side.repairedUpTo();
+        this.watermark = replica.repairedUpTo();
     }
 
     void start() {
-        askedNanos = queries.nanos();
-        askedUnder = partition.changedEpochNow();
-        unanswered = partition.pairs().size();
+        probeNanos = client.nanos();
+        probeEpoch = partition.currentChangedEpoch();
+        pendingProbes = partition.pairs().size();
         if (partition.pairs().isEmpty()) {
-            slice();
+            collectSlice();
             return;
         }
-        for (Pair pair : partition.pairs()) {
+        for (ReplicaPair pair : partition.pairs()) {
             ExchangeRequest.Builder probe = ExchangeRequest.newBuilder()
                     .setProbe(true)
                     .setCoveredWithAll(partition.watermark().coveredWithAll())
-                    .setRepairedUpTo(side.repairedUpTo())
-                    .setLeaves(side.tree().leaves());
-            queries.ask(
+                    .setRepairedUpTo(replica.repairedUpTo())
+                    .setLeaves(replica.tree().leaves());
+            client.sendRequest(
                     pair.storeId,
-                    side.partition(),
+                    replica.partition(),
                     PeerMessage.newBuilder().setExchangeRequest(probe),
                     0,
-                    message -> answered(pair, message.getExchangeAnswer()),
+                    message -> onProbeResponse(pair, message.getExchangeAnswer()),
                     why -> end());
         }
     }
 
-    private void answered(Pair pair, ExchangeAnswer answer) {
+    private void onProbeResponse(ReplicaPair pair, ExchangeAnswer answer) {
         if (answer.getSuspect()) {
             end();
             return;
         }
-        partition.watermark().heard(pair.storeId, answer.getCoveredWithAll());
-        partition.watermark().heardWatermark(pair.storeId, answer.getRepairedUpTo());
-        if (--unanswered == 0) {
-            slice();
+        partition.watermark().recordPeerCoverage(pair.storeId, answer.getCoveredWithAll());
+        partition.watermark().recordPeerWatermark(pair.storeId, answer.getRepairedUpTo());
+        if (--pendingProbes == 0) {
+            collectSlice();
         }
     }
 
-    private void slice() {
-        boolean ringChanged = partition.changedEpochNow() != askedUnder;
-        if (ended || ringChanged || side.suspect() || !partition.held() || partition.movesNow()) {
+    private void collectSlice() {
+        boolean ringChanged = partition.currentChangedEpoch() != probeEpoch;
+        if (ended || ringChanged || replica.suspect() || !partition.isAssigned() || partition.isMoving()) {
             end();
             return;
         }
-        if (queries.nanos() - askedNanos > ASK_AGAIN_NANOS) {
+        if (client.nanos() - probeNanos > PROBE_INTERVAL_NANOS) {
             start();
             return;
         }
-        RepairSide.Collected collected = side.collect(after, rows);
+        RepairableReplica.Collected collected = replica.collect(after, rows);
         if (collected.keys() > 0) {
             events.tombstonesCollected(collected.keys());
         }
         after = collected.upTo();
         if (after.isPresent()) {
-            side.loop().post(this::slice);
+            replica.loop().post(this::collectSlice);
         } else {
-            partition.collected(watermark);
+            partition.onCollected(watermark);
             end();
         }
     }

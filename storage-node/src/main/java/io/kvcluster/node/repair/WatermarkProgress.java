@@ -1,6 +1,6 @@
 package io.kvcluster.node.repair;
 
-import io.kvcluster.node.replica.RepairSide;
+import io.kvcluster.node.replica.RepairableReplica;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
  * watermark to their minimum (ADR 17). Runs on the partition's loop.
  */
 final class WatermarkProgress {
-    private final RepairSide side;
-    private final ExchangeCalendar calendar;
+    private final RepairableReplica replica;
+    private final SessionSchedule schedule;
     private final BooleanSupplier suspect;
 
     /**
@@ -21,35 +21,35 @@ final class WatermarkProgress {
      * Upper bound on the timestamp covered by any session of this replica, including those before a restart. A higher
      * watermark was reached without this replica.
      */
-    private long proven;
+    private long maxCovered;
     /** A session completed but did not count, because another store may still have had data to drain. */
-    private boolean uncounted;
+    private boolean hasUncountedSession;
     /** For a partition with one replica: its highest promise since all other stores drained. */
-    private long coveredAlone;
+    private long singleReplicaCovered;
 
     private boolean raising;
 
     /** @param suspect whether the replica is suspect; the watermark is not raised while it is */
-    WatermarkProgress(RepairSide side, ExchangeCalendar calendar, BooleanSupplier suspect) {
-        this.side = side;
-        this.calendar = calendar;
+    WatermarkProgress(RepairableReplica replica, SessionSchedule schedule, BooleanSupplier suspect) {
+        this.replica = replica;
+        this.schedule = schedule;
         this.suspect = suspect;
-        this.proven = Math.max(side.promised(), side.repairedUpTo());
+        this.maxCovered = Math.max(replica.promised(), replica.repairedUpTo());
     }
 
     /** Resets the session results after a ring has changed the partition. */
-    void restart() {
-        coveredAlone = 0;
-        uncounted = false;
-        calendar.pairs().forEach(pair -> {
-            pair.forgetCover();
+    void resetSessions() {
+        singleReplicaCovered = 0;
+        hasUncountedSession = false;
+        schedule.pairs().forEach(pair -> {
+            pair.resetResults();
             pair.coveredWithAll = 0;
         });
     }
 
     /** Resets the state when this store no longer has a replica. */
-    void forget() {
-        coveredAlone = 0;
+    void clear() {
+        singleReplicaCovered = 0;
         inherited = 0;
     }
 
@@ -59,31 +59,31 @@ final class WatermarkProgress {
      * Records that a session has found or made the replicas equal. The peer may count it as soon as it receives the
      * next message.
      */
-    void proved(long covered) {
-        proven = Math.max(proven, covered);
+    void recordMaxCovered(long covered) {
+        maxCovered = Math.max(maxCovered, covered);
     }
 
-    /** @param counts whether all other stores had drained when the session started */
-    void covered(Pair pair, long upTo, boolean counts) {
-        if (counts) {
+    /** @param countsForWatermark whether all other stores had drained when the session started */
+    void recordCovered(ReplicaPair pair, long upTo, boolean countsForWatermark) {
+        if (countsForWatermark) {
             pair.covered = Math.max(pair.covered, upTo);
         } else {
-            uncounted = true;
+            hasUncountedSession = true;
         }
     }
 
     /** Returns true, once, when sessions that did not count can be repeated because all other stores have drained. */
-    boolean takeUncounted(BooleanSupplier othersGaveUp) {
-        if (!uncounted || !othersGaveUp.getAsBoolean()) {
+    boolean pollUncountedRetry(BooleanSupplier othersDrained) {
+        if (!hasUncountedSession || !othersDrained.getAsBoolean()) {
             return false;
         }
-        uncounted = false;
+        hasUncountedSession = false;
         return true;
     }
 
-    void promisedAlone(long upTo) {
-        coveredAlone = Math.max(coveredAlone, upTo);
-        consider();
+    void recordSingleReplicaPromise(long upTo) {
+        singleReplicaCovered = Math.max(singleReplicaCovered, upTo);
+        tryAdvance();
     }
 
     /**
@@ -91,17 +91,17 @@ final class WatermarkProgress {
      * replica.
      */
     long coveredWithAll() {
-        return calendar.pairs().stream().mapToLong(pair -> pair.covered).min().orElse(coveredAlone);
+        return schedule.pairs().stream().mapToLong(pair -> pair.covered).min().orElse(singleReplicaCovered);
     }
 
     // --- reports from other replicas
 
     /** Records the lowest timestamp that a peer's sessions cover over all of its pairs. */
-    void heard(String storeId, long coveredWithAll) {
-        Pair pair = calendar.pair(storeId);
+    void recordPeerCoverage(String storeId, long coveredWithAll) {
+        ReplicaPair pair = schedule.pair(storeId);
         if (pair != null && coveredWithAll > pair.coveredWithAll) {
             pair.coveredWithAll = coveredWithAll;
-            consider();
+            tryAdvance();
         }
     }
 
@@ -110,8 +110,8 @@ final class WatermarkProgress {
      * session with the peer covers that watermark, it is inherited. All replicas then collect at the same time, instead
      * of some an interval later.
      */
-    void heardWatermark(String storeId, long repairedUpTo) {
-        Pair pair = calendar.pair(storeId);
+    void recordPeerWatermark(String storeId, long repairedUpTo) {
+        ReplicaPair pair = schedule.pair(storeId);
         if (pair != null && repairedUpTo <= pair.covered) {
             inherit(repairedUpTo);
         }
@@ -122,8 +122,8 @@ final class WatermarkProgress {
      * it never received may have been collected, so it must not serve its data until it has been copied again. A
      * watermark that this replica reached alone or inherited does not count, although no session covers it.
      */
-    boolean passedBy(long repairedUpTo) {
-        return repairedUpTo > Math.max(proven, Math.max(inherited, side.repairedUpTo())) && !side.suspect();
+    boolean isOvertakenBy(long repairedUpTo) {
+        return repairedUpTo > Math.max(maxCovered, Math.max(inherited, replica.repairedUpTo())) && !replica.suspect();
     }
 
     // --- raising the watermark
@@ -134,18 +134,18 @@ final class WatermarkProgress {
      */
     void inherit(long repairedUpTo) {
         inherited = Math.max(inherited, repairedUpTo);
-        if (inherited > side.repairedUpTo()) {
+        if (inherited > replica.repairedUpTo()) {
             raise(inherited);
         }
     }
 
     /** Raises the watermark to the minimum over all pairs of replicas, using local results and the peers' reports. */
-    void consider() {
+    void tryAdvance() {
         long upTo = coveredWithAll();
-        for (Pair pair : calendar.pairs()) {
+        for (ReplicaPair pair : schedule.pairs()) {
             upTo = Math.min(upTo, pair.coveredWithAll);
         }
-        if (upTo > side.repairedUpTo()) {
+        if (upTo > replica.repairedUpTo()) {
             raise(upTo);
         }
     }
@@ -153,10 +153,10 @@ final class WatermarkProgress {
     private void raise(long upTo) {
         if (!suspect.getAsBoolean() && !raising) {
             raising = true;
-            side.raiseRepairedUpTo(upTo, () -> {
+            replica.raiseRepairedUpTo(upTo, () -> {
                 raising = false;
                 inherit(0); // Apply reports that arrived during the write.
-                consider();
+                tryAdvance();
             });
         }
     }

@@ -32,6 +32,6 @@ interface Change {
         record Refuse(Refusal why) implements Decision {}
 
         /** Decide again once a timestamp above {@code floor} is reserved. */
-        record AwaitStamp(long floor) implements Decision {}
+        record AwaitTimestamp(long floor) implements Decision {}
     }
 }

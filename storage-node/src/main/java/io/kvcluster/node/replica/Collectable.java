@@ -13,16 +13,16 @@ final class Collectable {
     private Collectable() {}
 
     /** Whether all versions are tombstones or have an expiry, so that the watermark will eventually pass the record. */
-    static boolean mayBecome(RecordMeta meta) {
-        return !meta.ownership().requiresLeader() && mayEnd(meta);
+    static boolean mayBecomeCollectable(RecordMeta meta) {
+        return !meta.ownership().requiresLeader() && hasNoPermanentValue(meta);
     }
 
     /** Whether the key is Raft-owned and can eventually be released. */
     static boolean mayBeReleased(RecordMeta meta) {
-        return meta.ownership() == KeyOwnership.OWNED && mayEnd(meta);
+        return meta.ownership() == KeyOwnership.OWNED && hasNoPermanentValue(meta);
     }
 
-    private static boolean mayEnd(RecordMeta meta) {
+    private static boolean hasNoPermanentValue(RecordMeta meta) {
         for (int i = 0; i < meta.siblings().size(); i++) {
             SiblingMeta sibling = meta.siblings().get(i);
             if (!sibling.tombstone() && sibling.expiryMillis() == 0) {
@@ -33,7 +33,7 @@ final class Collectable {
     }
 
     /** Whether the newest version is a tombstone or has an expiry. */
-    static boolean newest(RecordMeta meta) {
+    static boolean isNewestDeletedOrExpiring(RecordMeta meta) {
         SiblingMeta newest = null;
         for (SiblingMeta sibling : meta.siblings()) {
             if (newest == null || sibling.dot().compareTo(newest.dot()) > 0) {
@@ -44,12 +44,12 @@ final class Collectable {
     }
 
     /** Whether the record can be collected at this watermark. */
-    static boolean at(RecordMeta meta, long watermark) {
-        return !meta.ownership().requiresLeader() && isOver(meta, watermark);
+    static boolean isCollectableAt(RecordMeta meta, long watermark) {
+        return !meta.ownership().requiresLeader() && isDeletedBelow(meta, watermark);
     }
 
     /** Whether every version is deleted or expired at or below the watermark, regardless of ownership. */
-    static boolean isOver(RecordMeta meta, long watermark) {
+    static boolean isDeletedBelow(RecordMeta meta, long watermark) {
         if (meta.greatestHlc() > watermark) {
             return false;
         }

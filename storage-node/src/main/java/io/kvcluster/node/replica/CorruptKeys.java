@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The keys of one partition whose records are corrupt on disk and await repair. Confined to the partition's loop. */
 public final class CorruptKeys {
     /** Further corrupt keys are not recorded; a later read or scrub finds them again. */
-    static final int MOST = 1_024;
+    static final int MAX_KEYS = 1_024;
 
     private final Set<Key> waiting = new LinkedHashSet<>();
     /** Keys whose repair is in progress. */
@@ -22,7 +22,7 @@ public final class CorruptKeys {
         }
     }
 
-    /** Takes a key to repair, or returns null. The caller must follow with {@link #restored} or {@link #giveBack}. */
+    /** Takes a key to repair, or returns null. The caller must follow with {@link #restored} or {@link #requeue}. */
     public @Nullable Key take() {
         Iterator<Key> first = waiting.iterator();
         if (!first.hasNext()) {
@@ -40,7 +40,7 @@ public final class CorruptKeys {
     }
 
     /** Returns a taken key whose repair failed. */
-    public void giveBack(Key key) {
+    public void requeue(Key key) {
         taken--;
         add(key);
     }
@@ -55,7 +55,7 @@ public final class CorruptKeys {
     }
 
     public boolean hasRoomFor(int keys) {
-        return size() + keys <= MOST;
+        return size() + keys <= MAX_KEYS;
     }
 
     /** Includes keys whose repair is in progress. */

@@ -23,38 +23,38 @@ final class DurableReads {
 
     private final int partition;
     private final RecordStore store;
-    private final StampSource stamps;
+    private final TimestampSource timestamps;
     private final StoredRecords records;
     private final LargeReads largeReads;
     /** The replica was initialized since startup and has not served a read yet. */
-    private boolean answersFirst;
+    private boolean awaitsFirstRead;
 
-    DurableReads(StoredCopy copy, StampSource stamps, LargeReads largeReads) {
+    DurableReads(ReplicaStorage copy, TimestampSource timestamps, LargeReads largeReads) {
         this.partition = copy.partition();
         this.store = copy.store();
-        this.stamps = stamps;
+        this.timestamps = timestamps;
         this.records = copy.records();
         this.largeReads = largeReads;
     }
 
     /** Logs the first read from a new replica, so that the log shows that it served none before it was complete. */
-    void copyBegins() {
-        answersFirst = true;
+    void onCopyStarted() {
+        awaitsFirstRead = true;
     }
 
-    private boolean cannotSay() {
-        if (store.suspect(partition)) {
+    private boolean isSuspect() {
+        if (store.isSuspect(partition)) {
             return true;
         }
-        if (answersFirst) {
-            answersFirst = false;
-            LOG.info("Partition {}: first answer from the copy of epoch {}", partition, store.copyBegun(partition));
+        if (awaitsFirstRead) {
+            awaitsFirstRead = false;
+            LOG.info("Partition {}: first answer from the copy of epoch {}", partition, store.lastCopyEpoch(partition));
         }
         return false;
     }
 
-    void question(Key key, Consumer<@Nullable Dot> answer, Consumer<Refusal> refused) {
-        if (cannotSay()) {
+    void queryVersion(Key key, Consumer<@Nullable Dot> answer, Consumer<Refusal> refused) {
+        if (isSuspect()) {
             refused.accept(Refusal.CANNOT_SAY);
             return;
         }
@@ -63,47 +63,47 @@ final class DurableReads {
                 RecordMeta meta = records.meta(found.meta());
                 if (meta == null) {
                     refused.accept(Refusal.RECOVERING);
-                } else if (!Ownership.isOfQuorums(meta)) {
+                } else if (!OwnershipRules.isLeaderless(meta)) {
                     refused.accept(Refusal.OWNED);
                 } else {
                     answer.accept(meta.greatest().orElse(null));
                 }
             }
             case Lookup.Absent _ -> answer.accept(null);
-            case Lookup.CannotSay _ -> refused.accept(Refusal.RECOVERING);
+            case Lookup.Unavailable _ -> refused.accept(Refusal.RECOVERING);
         }
     }
 
     /** @param known the digest of a record that the caller already has; 0 for none */
     void read(Key key, int fullLimit, long known, ReadListener listener) {
-        if (cannotSay()) {
+        if (isSuspect()) {
             listener.refused(Refusal.CANNOT_SAY);
         } else {
-            found(key, fullLimit, known, () -> read(key, fullLimit, known, listener), listener);
+            lookupAndRead(key, fullLimit, known, () -> read(key, fullLimit, known, listener), listener);
         }
     }
 
     /** Returns a committed Raft record that is not stored yet. */
-    void show(Held decided, int fullLimit, ReadListener listener) {
+    void returnCommitted(RecordView decided, int fullLimit, ReadListener listener) {
         RecordMeta meta = decided.meta();
         byte[] encoded = decided.encoded();
-        if (cannotSay() || meta == null) {
+        if (isSuspect() || meta == null) {
             listener.refused(Refusal.CANNOT_SAY);
         } else {
             boolean fits = encoded != null && encoded.length <= fullLimit;
-            pastExpiry(meta, () -> listener.held(fits ? decided : new Held(meta, null)));
+            afterExpiryIsDurable(meta, () -> listener.onRecord(fits ? decided : new RecordView(meta, null)));
         }
     }
 
-    void readAnyway(Key key, ReadListener listener) {
-        found(key, Integer.MAX_VALUE, 0, () -> readAnyway(key, listener), listener);
+    void readEvenIfSuspect(Key key, ReadListener listener) {
+        lookupAndRead(key, Integer.MAX_VALUE, 0, () -> readEvenIfSuspect(key, listener), listener);
     }
 
-    /** @param again runs if the record was replaced or compacted between the index lookup and the read */
-    private void found(Key key, int fullLimit, long known, Runnable again, ReadListener listener) {
+    /** @param retry runs if the record was replaced or compacted between the index lookup and the read */
+    private void lookupAndRead(Key key, int fullLimit, long known, Runnable retry, ReadListener listener) {
         switch (store.lookup(partition, key)) {
-            case Lookup.Absent _ -> listener.held(Held.NOTHING);
-            case Lookup.CannotSay _ -> listener.refused(Refusal.RECOVERING);
+            case Lookup.Absent _ -> listener.onRecord(RecordView.ABSENT);
+            case Lookup.Unavailable _ -> listener.refused(Refusal.RECOVERING);
             case Lookup.Found found -> {
                 RecordMeta meta = records.meta(found.meta());
                 if (meta == null) {
@@ -111,25 +111,26 @@ final class DurableReads {
                     return;
                 }
                 if (found.at().length() > fullLimit || (known != 0 && meta.digest() == known)) {
-                    pastExpiry(meta, () -> listener.held(new Held(meta, null)));
+                    afterExpiryIsDurable(meta, () -> listener.onRecord(new RecordView(meta, null)));
                     return;
                 }
                 long bytes = found.at().length();
                 largeReads.start(
                         bytes,
                         () -> store.read(partition, key, found.at(), result -> {
-                            tell(result, meta, key, again, listener);
+                            deliver(result, meta, key, retry, listener);
                             largeReads.ended(bytes);
                         }));
             }
         }
     }
 
-    private void tell(RecordStore.ReadResult result, RecordMeta meta, Key key, Runnable again, ReadListener listener) {
+    private void deliver(
+            RecordStore.ReadResult result, RecordMeta meta, Key key, Runnable retry, ReadListener listener) {
         switch (result) {
             case RecordStore.ReadResult.Bytes bytes ->
-                pastExpiry(meta, () -> listener.held(new Held(meta, bytes.record())));
-            case RecordStore.ReadResult.Gone _ -> again.run();
+                afterExpiryIsDurable(meta, () -> listener.onRecord(new RecordView(meta, bytes.record())));
+            case RecordStore.ReadResult.Gone _ -> retry.run();
             case RecordStore.ReadResult.Corrupt _ -> {
                 records.corrupt(key);
                 listener.refused(Refusal.CANNOT_SAY);
@@ -139,41 +140,41 @@ final class DurableReads {
     }
 
     ListedKeys keys(Optional<Key> after, int limit) {
-        if (cannotSay()) {
+        if (isSuspect()) {
             return new ListedKeys.Refused(Refusal.CANNOT_SAY);
         }
         return switch (store.scan(partition, after, limit)) {
-            case RecordStore.Scan.CannotSay _ -> new ListedKeys.Refused(Refusal.RECOVERING);
+            case RecordStore.Scan.Unavailable _ -> new ListedKeys.Refused(Refusal.RECOVERING);
             case RecordStore.Scan.Page page -> ListedKeys.of(page);
         };
     }
 
     FoundKeys find(Optional<Key> after, int limit) {
-        if (cannotSay()) {
+        if (isSuspect()) {
             return new FoundKeys.Refused(Refusal.CANNOT_SAY);
         }
         return switch (store.scan(partition, after, limit)) {
-            case RecordStore.Scan.CannotSay _ -> new FoundKeys.Refused(Refusal.RECOVERING);
+            case RecordStore.Scan.Unavailable _ -> new FoundKeys.Refused(Refusal.RECOVERING);
             case RecordStore.Scan.Page page -> found(page);
         };
     }
 
     private FoundKeys found(RecordStore.Scan.Page page) {
         try {
-            return FoundKeys.of(page, Hlc.millis(stamps.now()));
+            return FoundKeys.of(page, Hlc.millis(timestamps.now()));
         } catch (MalformedRecordException damaged) {
-            store.indexDamaged(partition, damaged);
+            store.reportIndexDamage(partition, damaged);
             return new FoundKeys.Refused(Refusal.RECOVERING);
         }
     }
 
     /** Runs {@code then} once this store's HLC is durably past every expiry in the record that has been reached. */
-    void pastExpiry(RecordMeta meta, Runnable then) {
-        long expired = meta.expiredBy(Hlc.millis(stamps.now()));
+    void afterExpiryIsDurable(RecordMeta meta, Runnable then) {
+        long expired = meta.expiredBy(Hlc.millis(timestamps.now()));
         if (expired == 0) {
             then.run();
         } else {
-            stamps.whenPast(Hlc.of(expired, 0), then);
+            timestamps.whenPast(Hlc.of(expired, 0), then);
         }
     }
 }

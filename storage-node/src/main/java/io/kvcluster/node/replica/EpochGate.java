@@ -16,7 +16,7 @@ public class EpochGate {
     private final String storeId;
 
     /** Caches the partitions that this store holds in the most recently used ring. */
-    private volatile @Nullable Holding holding;
+    private volatile @Nullable Holding heldPartitions;
 
     private record Holding(Ring ring, BitSet partitions) {}
 
@@ -27,7 +27,7 @@ public class EpochGate {
     }
 
     /** Returns null if the replica may proceed. */
-    public @Nullable Refusal judge(int partition, long epoch) {
+    public @Nullable Refusal check(int partition, long epoch) {
         Ring ring = rings.get();
         if (ring == null) {
             return Refusal.NOT_A_REPLICA;
@@ -41,12 +41,12 @@ public class EpochGate {
     /** Runs for every message and every write. */
     @SuppressWarnings("ReferenceEquality") // a false mismatch only rebuilds the cache
     private boolean holds(Ring ring, int partition) {
-        Holding known = holding;
+        Holding known = heldPartitions;
         if (known == null || known.ring != ring) {
             BitSet partitions = new BitSet(ring.partitions());
             ring.partitionsOf(storeId).forEach(partitions::set);
             known = new Holding(ring, partitions);
-            holding = known;
+            heldPartitions = known;
         }
         return known.partitions.get(partition);
     }

@@ -3,7 +3,7 @@ package io.kvcluster.node.replica;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.storage.RecordStore;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -35,7 +35,7 @@ public sealed interface FoundKeys {
                 page.last());
     }
 
-    private static Optional<Found> found(Row row, long nowMillis) {
+    private static Optional<Found> found(IndexRow row, long nowMillis) {
         RecordMeta meta = RecordCodec.decodeMeta(row.meta());
         boolean live = meta.siblings().stream()
                 .anyMatch(sibling ->

@@ -28,14 +28,14 @@ final class KeyChanges {
      * Only writes that are queued when the disk fills up can fail this way, so a higher count means that the disk fills
      * repeatedly.
      */
-    static final int MAX_OWED = 1_024;
+    static final int MAX_FAILED_WRITES = 1_024;
 
     private final int partition;
     private final RecordStore store;
     private final StoredRecords records;
-    private final StampSource stamps;
+    private final TimestampSource timestamps;
     private final PartitionTree tree;
-    private final Forgotten forgotten;
+    private final LostDots lostDots;
     private final boolean showsDurableOnly;
     private final BiConsumer<RecordMeta, RecordMeta> replaced;
     private final Map<Key, PendingKey> pending = new HashMap<>();
@@ -44,19 +44,19 @@ final class KeyChanges {
      * cover a dot that its record has not seen, so every later change of the key builds on that version, until one is
      * durable. Reads do not see it. A restart creates a new actor, whose contexts do not cover it.
      */
-    private final Map<Key, Owed> owed = new HashMap<>();
+    private final Map<Key, FailedWrite> failedWrites = new HashMap<>();
 
     /** @param oldest the lowest timestamp in the record that is not durable here */
-    private record Owed(KeyRecord record, long oldest) {}
+    private record FailedWrite(KeyRecord record, long oldest) {}
 
     /**
      * @param replaced receives a record and the one that durably replaced it
      * @param showsDurableOnly false in tests that see whether that is missed
      */
     KeyChanges(
-            StoredCopy copy,
-            StampSource stamps,
-            Forgotten forgotten,
+            ReplicaStorage copy,
+            TimestampSource timestamps,
+            LostDots lostDots,
             BiConsumer<RecordMeta, RecordMeta> replaced,
             boolean showsDurableOnly) {
         this.replaced = replaced;
@@ -64,8 +64,8 @@ final class KeyChanges {
         this.store = copy.store();
         this.records = copy.records();
         this.tree = copy.tree();
-        this.stamps = stamps;
-        this.forgotten = forgotten;
+        this.timestamps = timestamps;
+        this.lostDots = lostDots;
         this.showsDurableOnly = showsDurableOnly;
     }
 
@@ -73,8 +73,8 @@ final class KeyChanges {
      * Like {@link #change}, but checks the epoch first. Use it after any wait, because a store that has left the
      * partition must not append to it.
      */
-    void changeLater(Key key, Change change, JudgedWrite write) {
-        Refusal refusal = write.judge();
+    void checkEpochAndChange(Key key, Change change, EpochCheckedWrite write) {
+        Refusal refusal = write.checkEpoch();
         if (refusal == null) {
             change(key, change, write);
         } else {
@@ -83,7 +83,7 @@ final class KeyChanges {
     }
 
     /** The caller has just checked the epoch. */
-    void change(Key key, Change change, JudgedWrite write) {
+    void change(Key key, Change change, EpochCheckedWrite write) {
         PendingKey before = pending.get(key);
         if (before != null && before.loading) {
             before.whenLoaded(() -> change(key, change, write));
@@ -92,17 +92,17 @@ final class KeyChanges {
         if (before != null) {
             KeyRecord newest = before.newest;
             RecordMeta meta = newest.meta();
-            decided(key, before, meta, change.decide(meta, newest), change, write, null);
+            execute(key, before, meta, change.decide(meta, newest), change, write, null);
             return;
         }
-        Owed mine = owed.get(key);
+        FailedWrite failed = failedWrites.get(key);
         switch (store.lookup(partition, key)) {
             case Lookup.Absent _ ->
-                decided(
+                execute(
                         key,
                         null,
                         null,
-                        mine == null ? change.decide(null, null) : onTopOf(mine, change),
+                        failed == null ? change.decide(null, null) : onTopOf(failed, change),
                         change,
                         write,
                         null);
@@ -112,10 +112,10 @@ final class KeyChanges {
                     write.refused(Refusal.RECOVERING);
                     return;
                 }
-                Decision decision = mine == null ? change.decide(meta, null) : onTopOf(mine, change);
-                decided(key, null, meta, decision, change, write, found);
+                Decision decision = failed == null ? change.decide(meta, null) : onTopOf(failed, change);
+                execute(key, null, meta, decision, change, write, found);
             }
-            case Lookup.CannotSay _ -> write.refused(Refusal.RECOVERING);
+            case Lookup.Unavailable _ -> write.refused(Refusal.RECOVERING);
         }
     }
 
@@ -123,7 +123,7 @@ final class KeyChanges {
      * The unwritten version is not durable here, so a change that it covers cannot be acknowledged until it is appended
      * again.
      */
-    private static Decision onTopOf(Owed owed, Change change) {
+    private static Decision onTopOf(FailedWrite owed, Change change) {
         KeyRecord record = owed.record();
         Decision decision = change.decide(record.meta(), record);
         return decision instanceof Decision.Covered
@@ -131,23 +131,24 @@ final class KeyChanges {
                 : decision;
     }
 
-    private void decided(
+    private void execute(
             Key key,
             @Nullable PendingKey before,
             @Nullable RecordMeta current,
             Decision decision,
             Change change,
-            JudgedWrite write,
+            EpochCheckedWrite write,
             Lookup.@Nullable Found found) {
         switch (decision) {
             case Decision.Append append -> append(key, before, current, append, write);
             case Decision.Refuse refuse -> write.refused(refuse.why());
-            case Decision.AwaitStamp await -> stamps.whenReady(await.floor(), () -> changeLater(key, change, write));
+            case Decision.AwaitTimestamp await ->
+                timestamps.whenReady(await.floor(), () -> checkEpochAndChange(key, change, write));
             case Decision.Covered _ -> {
                 if (before == null) {
                     write.durable();
                 } else {
-                    before.last.follow(write);
+                    before.last.addCoveredWrite(write);
                 }
             }
             case Decision.NeedsValues _ -> {
@@ -164,18 +165,18 @@ final class KeyChanges {
             @Nullable PendingKey before,
             @Nullable RecordMeta current,
             Decision.Append append,
-            JudgedWrite write) {
+            EpochCheckedWrite write) {
         PendingKey state = before == null ? new PendingKey(current) : before;
         RecordMeta meta = append.record().meta();
-        Ticket ticket = new Ticket(write, meta, oldestNew(current, meta));
+        PendingAppend ticket = new PendingAppend(write, meta, oldestNew(current, meta));
         KeyRecord previousNewest = state.newest;
-        Ticket previousLast = state.last;
+        PendingAppend previousLast = state.last;
         state.newest = append.record();
         state.last = ticket;
-        ticket.stamped = write.isStampedHere();
+        ticket.coordinatedHere = write.isCoordinatedHere();
         pending.put(key, state);
         // A synchronous refusal, such as a full queue, must leave the key unchanged.
-        ticket.entering = true;
+        ticket.insideAppendCall = true;
         store.append(
                 partition,
                 key,
@@ -186,48 +187,48 @@ final class KeyChanges {
                 result -> {
                     switch (result) {
                         case AppendResult.Durable _ -> {
-                            if (ticket.entering) {
-                                ticket.durableAtOnce = true;
+                            if (ticket.insideAppendCall) {
+                                ticket.durableSynchronously = true;
                             } else {
-                                settled(key, state, ticket, null);
+                                complete(key, state, ticket, null);
                             }
                         }
                         case AppendResult.Refused refused -> {
-                            if (ticket.entering) {
+                            if (ticket.insideAppendCall) {
                                 state.newest = previousNewest;
                                 state.last = previousLast;
-                                ticket.refusedAtOnce = refused.why();
+                                ticket.refusedSynchronously = refused.why();
                             } else {
-                                settled(key, state, ticket, refused.why());
+                                complete(key, state, ticket, refused.why());
                             }
                         }
                     }
                 });
-        ticket.entering = false;
-        if (ticket.refusedAtOnce != null) {
+        ticket.insideAppendCall = false;
+        if (ticket.refusedSynchronously != null) {
             if (before == null) {
                 pending.remove(key);
             }
-            write.refused(ticket.refusedAtOnce);
+            write.refused(ticket.refusedSynchronously);
             return;
         }
-        state.onTheWay.add(ticket);
+        state.inFlight.add(ticket);
         write.stamped(append.record(), append.encoded());
-        if (ticket.durableAtOnce) {
-            settled(key, state, ticket, null);
+        if (ticket.durableSynchronously) {
+            complete(key, state, ticket, null);
         }
     }
 
     /** Completes one append, durable or failed. Later appends of the key may still be pending. */
-    private void settled(Key key, PendingKey state, Ticket ticket, @Nullable Refusal refusal) {
-        state.onTheWay.remove(ticket);
-        state.owing |= refusal != null && ticket.stamped;
+    private void complete(Key key, PendingKey state, PendingAppend ticket, @Nullable Refusal refusal) {
+        state.inFlight.remove(ticket);
+        state.hasFailedWrite |= refusal != null && ticket.coordinatedHere;
         if (state.last == ticket) {
             pending.remove(key);
             if (refusal == null) {
-                owed.remove(key);
-            } else if (state.owing || owed.containsKey(key)) {
-                owed.put(key, new Owed(state.newest, oldestNew(state.durable, state.newest.meta())));
+                failedWrites.remove(key);
+            } else if (state.hasFailedWrite || failedWrites.containsKey(key)) {
+                failedWrites.put(key, new FailedWrite(state.newest, oldestNew(state.durable, state.newest.meta())));
             }
         }
         if (refusal == null) {
@@ -235,10 +236,10 @@ final class KeyChanges {
                 replaced.accept(state.durable, ticket.meta);
             }
             tree.replaced(key, state.durable, ticket.meta);
-            forgotten.seen(key, ticket.meta.context());
+            lostDots.seen(key, ticket.meta.context());
             state.durable = ticket.meta;
         }
-        ticket.ended(refusal);
+        ticket.complete(refusal);
     }
 
     /** The lowest timestamp among the siblings that are not in {@code before}. */
@@ -252,7 +253,7 @@ final class KeyChanges {
         return oldest;
     }
 
-    private void load(Key key, Lookup.Found found, Change change, JudgedWrite write) {
+    private void load(Key key, Lookup.Found found, Change change, EpochCheckedWrite write) {
         PendingKey state = new PendingKey(null);
         state.loading = true;
         pending.put(key, state);
@@ -265,7 +266,7 @@ final class KeyChanges {
                         write.refused(Refusal.CANNOT_SAY);
                     } else {
                         RecordMeta meta = full.meta();
-                        decided(key, null, meta, change.decide(meta, full), change, write, null);
+                        execute(key, null, meta, change.decide(meta, full), change, write, null);
                     }
                 }
                 case RecordStore.ReadResult.Gone _ -> change(key, change, write);
@@ -282,12 +283,12 @@ final class KeyChanges {
     // --- pending writes
 
     /** Runs the read once the key's currently newest version is durable. */
-    void whenDurable(Key key, Runnable question) {
+    void whenDurable(Key key, Runnable read) {
         PendingKey state = pending.get(key);
         if (state == null || state.loading || !showsDurableOnly) {
-            question.run();
+            read.run();
         } else {
-            state.last.await(question);
+            state.last.await(read);
         }
     }
 
@@ -301,9 +302,12 @@ final class KeyChanges {
 
     /** The lowest timestamp whose write is in flight or has failed; {@code Long.MAX_VALUE} for none. */
     long oldestPending() {
-        long oldest = owed.values().stream().mapToLong(Owed::oldest).min().orElse(Long.MAX_VALUE);
+        long oldest = failedWrites.values().stream()
+                .mapToLong(FailedWrite::oldest)
+                .min()
+                .orElse(Long.MAX_VALUE);
         for (PendingKey state : pending.values()) {
-            for (Ticket ticket : state.onTheWay) {
+            for (PendingAppend ticket : state.inFlight) {
                 oldest = Math.min(oldest, ticket.oldest);
             }
         }
@@ -311,12 +315,12 @@ final class KeyChanges {
     }
 
     /** Whether a failed write of this key could still be tracked. */
-    boolean mayOwe(Key key) {
-        return owed.size() < MAX_OWED || owed.containsKey(key);
+    boolean canTrackFailedWrite(Key key) {
+        return failedWrites.size() < MAX_FAILED_WRITES || failedWrites.containsKey(key);
     }
 
     /** Called when the partition is emptied. Repair restores any such version that another replica has. */
-    void forgetOwed() {
-        owed.clear();
+    void clearFailedWrites() {
+        failedWrites.clear();
     }
 }

@@ -1,13 +1,13 @@
 package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.replica.RepairSide.Collected;
-import io.kvcluster.node.replica.RepairSide.Entry;
-import io.kvcluster.node.replica.RepairSide.Listing;
-import io.kvcluster.node.replica.RepairSide.Nodes;
+import io.kvcluster.node.replica.RepairableReplica.Collected;
+import io.kvcluster.node.replica.RepairableReplica.Entry;
+import io.kvcluster.node.replica.RepairableReplica.Listing;
+import io.kvcluster.node.replica.RepairableReplica.Nodes;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordStore.Scan;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -18,10 +18,10 @@ import java.util.Optional;
 final class KeyScans {
     private static final int ENTRY_OVERHEAD_BYTES = 40;
 
-    private final StoredCopy copy;
+    private final ReplicaStorage copy;
     private final KeyChanges changes;
 
-    KeyScans(StoredCopy copy, KeyChanges changes) {
+    KeyScans(ReplicaStorage copy, KeyChanges changes) {
         this.copy = copy;
         this.changes = changes;
     }
@@ -37,24 +37,24 @@ final class KeyScans {
                 && page.rows().isEmpty();
     }
 
-    /** See {@link RepairSide#list}. */
+    /** See {@link RepairableReplica#list}. */
     Listing list(Optional<Key> after, Nodes nodes, int rows, int bytes, long collectedUpTo) {
         return switch (scan(after, rows)) {
-            case Scan.CannotSay _ -> new Listing.CannotSay();
+            case Scan.Unavailable _ -> new Listing.CannotSay();
             case Scan.Page page -> {
                 List<Entry> entries = new ArrayList<>();
                 int taken = 0;
                 Optional<Key> upTo = Optional.empty();
-                Iterator<Row> each = page.rows().iterator();
+                Iterator<IndexRow> each = page.rows().iterator();
                 while (each.hasNext() && taken < bytes) {
-                    Row row = each.next();
+                    IndexRow row = each.next();
                     upTo = Optional.of(row.key());
                     if (nodes.at().get(copy.tree().tree().nodeOf(row.key().bytes(), nodes.level()))) {
                         RecordMeta meta = copy.records().meta(row.meta());
                         if (meta == null) {
                             yield new Listing.CannotSay();
                         }
-                        if (!Collectable.at(meta, collectedUpTo)) {
+                        if (!Collectable.isCollectableAt(meta, collectedUpTo)) {
                             entries.add(entry(row, meta));
                             taken += row.key().bytes().length + ENTRY_OVERHEAD_BYTES;
                         }
@@ -68,10 +68,10 @@ final class KeyScans {
     /** Lists all keys. Does not need the Merkle tree. */
     Listing listAll(Optional<Key> after, int rows) {
         return switch (scan(after, rows)) {
-            case Scan.CannotSay _ -> new Listing.CannotSay();
+            case Scan.Unavailable _ -> new Listing.CannotSay();
             case Scan.Page page -> {
                 List<Entry> entries = new ArrayList<>();
-                for (Row row : page.rows()) {
+                for (IndexRow row : page.rows()) {
                     RecordMeta meta = copy.records().meta(row.meta());
                     if (meta == null) {
                         yield new Listing.CannotSay();
@@ -90,46 +90,48 @@ final class KeyScans {
                 : Optional.of(page.rows().getLast().key());
     }
 
-    private static Entry entry(Row row, RecordMeta meta) {
+    private static Entry entry(IndexRow row, RecordMeta meta) {
         return new Entry(
                 row.key(),
                 meta.digest(),
                 meta.greatestHlc(),
-                Collectable.newest(meta),
+                Collectable.isNewestDeletedOrExpiring(meta),
                 row.at().length());
     }
 
     /** Finds Raft-owned keys whose deletion is below the watermark. */
-    GroupSide.Releasable releasable(Optional<Key> after, int rows) {
+    RaftStateMachine.Releasable releasable(Optional<Key> after, int rows) {
         long watermark = copy.store().repairedUpTo(copy.partition());
         List<Key> keys = new ArrayList<>();
-        if (!(scan(after, rows) instanceof Scan.Page page) || copy.store().suspect(copy.partition())) {
-            return new GroupSide.Releasable(keys, Optional.empty());
+        if (!(scan(after, rows) instanceof Scan.Page page) || copy.store().isSuspect(copy.partition())) {
+            return new RaftStateMachine.Releasable(keys, Optional.empty());
         }
-        for (Row row : page.rows()) {
+        for (IndexRow row : page.rows()) {
             RecordMeta meta = copy.records().meta(row.meta());
-            if (meta != null && Collectable.mayBeReleased(meta) && Collectable.isOver(meta, watermark)) {
+            if (meta != null && Collectable.mayBeReleased(meta) && Collectable.isDeletedBelow(meta, watermark)) {
                 keys.add(row.key());
             }
         }
-        return new GroupSide.Releasable(keys, page.rows().isEmpty() ? Optional.empty() : next(page));
+        return new RaftStateMachine.Releasable(keys, page.rows().isEmpty() ? Optional.empty() : next(page));
     }
 
-    /** As {@link RepairSide#collect}. @param leavesGroupKeys false in tests that see whether that is missed */
+    /** As {@link RepairableReplica#collect}. @param leavesGroupKeys false in tests that see whether that is missed */
     Collected collect(Optional<Key> after, int rows, boolean leavesGroupKeys) {
         RecordStore store = copy.store();
         long watermark = store.repairedUpTo(copy.partition());
         int collected = 0;
-        if (!(scan(after, rows) instanceof Scan.Page page) || store.suspect(copy.partition())) {
+        if (!(scan(after, rows) instanceof Scan.Page page) || store.isSuspect(copy.partition())) {
             return new Collected(0, Optional.empty());
         }
-        for (Row row : page.rows()) {
+        for (IndexRow row : page.rows()) {
             RecordMeta meta = copy.records().meta(row.meta());
             if (meta == null) {
                 return new Collected(collected, Optional.empty());
             }
-            boolean gone = leavesGroupKeys ? Collectable.at(meta, watermark) : Collectable.isOver(meta, watermark);
-            if (gone && !changes.isPending(row.key()) && store.forget(copy.partition(), row.key(), row.at())) {
+            boolean gone = leavesGroupKeys
+                    ? Collectable.isCollectableAt(meta, watermark)
+                    : Collectable.isDeletedBelow(meta, watermark);
+            if (gone && !changes.isPending(row.key()) && store.removeFromIndex(copy.partition(), row.key(), row.at())) {
                 copy.tree().replaced(row.key(), meta, null);
                 collected++;
             }

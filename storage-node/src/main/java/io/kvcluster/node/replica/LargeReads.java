@@ -9,12 +9,12 @@ import java.util.Queue;
  */
 final class LargeReads {
     private static final int LARGE = 64 * 1024;
-    private static final long MOST_BYTES = 4L * 1024 * 1024;
+    private static final long MAX_BYTES = 4L * 1024 * 1024;
 
     private record Waiting(long bytes, Runnable read) {}
 
     private final Queue<Waiting> waiting = new ArrayDeque<>();
-    private long underWay;
+    private long inFlightBytes;
     private boolean starting;
 
     /** Runs {@code read} now or later. The caller must follow with {@link #ended} and the same size. */
@@ -29,7 +29,7 @@ final class LargeReads {
 
     void ended(long bytes) {
         if (bytes > LARGE) {
-            underWay -= bytes;
+            inFlightBytes -= bytes;
             startNext();
         }
     }
@@ -40,9 +40,10 @@ final class LargeReads {
             return;
         }
         starting = true;
-        while (!waiting.isEmpty() && (underWay == 0 || underWay + waiting.peek().bytes() <= MOST_BYTES)) {
+        while (!waiting.isEmpty()
+                && (inFlightBytes == 0 || inFlightBytes + waiting.peek().bytes() <= MAX_BYTES)) {
             Waiting next = waiting.remove();
-            underWay += next.bytes();
+            inFlightBytes += next.bytes();
             next.read().run();
         }
         starting = false;

@@ -54,7 +54,7 @@ final class LateWrites {
     /** A record from repair. Unknown versions at or below the watermark are dropped. */
     Change ofRepair(KeyRecord incoming, Function<KeyRecord, Change> merge) {
         return (meta, full) -> {
-            long watermark = store.suspect(partition) ? 0 : store.repairedUpTo(partition);
+            long watermark = store.isSuspect(partition) ? 0 : store.repairedUpTo(partition);
             KeyRecord rest = watermark == 0 ? incoming : withoutCovered(incoming, meta, watermark);
             return rest.siblings().isEmpty() && !incoming.siblings().isEmpty()
                     ? Decision.Covered.COVERED
@@ -69,8 +69,8 @@ final class LateWrites {
      */
     Change ofGroup(KeyRecord incoming, Change merge) {
         return (meta, full) -> {
-            boolean old = !store.suspect(partition) && incoming.greatestHlc() <= store.repairedUpTo(partition);
-            boolean collected = old && Ownership.isOfQuorums(meta) && !isSeen(incoming, meta);
+            boolean old = !store.isSuspect(partition) && incoming.greatestHlc() <= store.repairedUpTo(partition);
+            boolean collected = old && OwnershipRules.isLeaderless(meta) && !isSeen(incoming, meta);
             return collected ? Decision.Covered.COVERED : merge.decide(meta, full);
         };
     }
@@ -80,10 +80,10 @@ final class LateWrites {
      * the key is not missing one: the key may have been released, collected and rewritten since. The context cannot
      * decide this, because it covers all earlier timestamps of an actor.
      */
-    Change ofGroupGivenUp(KeyRecord incoming, Change merge) {
+    Change ofGroupFromReplacedMember(KeyRecord incoming, Change merge) {
         return (meta, full) -> {
-            boolean old = !store.suspect(partition) && incoming.greatestHlc() <= promises.upTo();
-            return old && !Ownership.isDecidedByGroup(meta) ? Decision.Covered.COVERED : merge.decide(meta, full);
+            boolean old = !store.isSuspect(partition) && incoming.greatestHlc() <= promises.upTo();
+            return old && !OwnershipRules.isWrittenByGroup(meta) ? Decision.Covered.COVERED : merge.decide(meta, full);
         };
     }
 
@@ -93,9 +93,9 @@ final class LateWrites {
      * replica's watermark and counts as deleted here too. It is dropped completely, so that its context supersedes
      * nothing.
      */
-    Change ofGivenUp(KeyRecord incoming, Function<KeyRecord, Change> merge) {
+    Change ofReplacedMember(KeyRecord incoming, Function<KeyRecord, Change> merge) {
         Change change = ofRepair(incoming, merge);
-        return (meta, full) -> !store.suspect(partition) && oldestUnknown(incoming, meta) <= promises.upTo()
+        return (meta, full) -> !store.isSuspect(partition) && oldestUnknown(incoming, meta) <= promises.upTo()
                 ? Decision.Covered.COVERED
                 : change.decide(meta, full);
     }

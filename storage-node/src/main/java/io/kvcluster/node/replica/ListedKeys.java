@@ -4,7 +4,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.storage.RecordStore;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,7 +23,7 @@ public sealed interface ListedKeys {
     static Page of(RecordStore.Scan.Page page) {
         List<Key> keys = new ArrayList<>(page.rows().size());
         long bytes = 0;
-        for (Row row : page.rows()) {
+        for (IndexRow row : page.rows()) {
             bytes += row.key().bytes().length;
             if (bytes > Limits.KEYS_PER_PAGE_BYTES && !keys.isEmpty()) {
                 return new Page(keys, false);

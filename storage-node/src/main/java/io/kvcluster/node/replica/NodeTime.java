@@ -7,14 +7,14 @@ public interface NodeTime {
      * excludes the timestamps of other loops, which write other keys; including them would push the clock ahead of wall
      * time on a machine with many cores.
      */
-    long passed();
+    long lowerBound();
 
     /** The highest timestamp that the node has issued or observed. */
     long greatest();
 
     /** Records a timestamp that a loop issued. */
-    void given(long stamp);
+    void recordIssued(long timestamp);
 
     /** Makes all future timestamps exceed this one. */
-    void pass(long stamp);
+    void advancePast(long timestamp);
 }

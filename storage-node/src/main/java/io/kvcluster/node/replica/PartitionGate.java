@@ -35,12 +35,12 @@ final class PartitionGate {
      * Returns null if the sender's ring is recent enough and this store holds the partition. A joining store that still
      * has an outdated replica refuses, because anything that it accepted would be dropped with that replica.
      */
-    @Nullable Refusal judge(long epoch) {
-        Refusal refusal = gate.judge(partition, epoch);
+    @Nullable Refusal check(long epoch) {
+        Refusal refusal = gate.check(partition, epoch);
         if (refusal != null) {
             return refusal;
         }
         long move = gate.joins(partition);
-        return move != 0 && store.copyBegun(partition) != move ? Refusal.CANNOT_SAY : null;
+        return move != 0 && store.lastCopyEpoch(partition) != move ? Refusal.CANNOT_SAY : null;
     }
 }

@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionReplica {
     private final PartitionGate gate;
-    private final Merging merging;
-    private final StampSource stamps;
+    private final MergeRules merging;
+    private final TimestampSource timestamps;
     private final StoredRecords records;
     private final LateWrites lateWrites;
     private final KeyChanges changes;
     private final DurableReads reads;
-    private final Forgotten forgotten;
-    private final CopyLife life;
+    private final LostDots forgotten;
+    private final ReplicaLifecycle lifecycle;
     private final RepairWrites repairWrites;
-    private final RepairSide repair;
-    private final GroupSide group;
+    private final RepairableReplica repair;
+    private final RaftStateMachine stateMachine;
 
     /**
      * @param actor whose stamps this store gives
@@ -37,56 +37,58 @@ public final class PartitionReplica {
      * @param ownership the same, for each rule
      */
     PartitionReplica(
-            StoredCopy copy,
+            ReplicaStorage copy,
             Actor actor,
             EpochGate gate,
-            Merging merging,
-            StampSource stamps,
+            MergeRules merging,
+            TimestampSource timestamps,
             ReplicaEvents events,
             LargeReads largeReads,
             boolean showsDurableOnly,
             Predicate<OwnershipRule> ownership) {
         this.gate = new PartitionGate(copy.partition(), gate, copy.store(), ownership);
         this.merging = merging;
-        this.stamps = stamps;
+        this.timestamps = timestamps;
         this.records = copy.records();
-        this.forgotten = new Forgotten(actor);
+        this.forgotten = new LostDots(actor);
         this.changes = new KeyChanges(
                 copy,
-                stamps,
+                timestamps,
                 forgotten,
                 (before, after) -> {
-                    if (Ownership.discardsLaterWrite(before, after, actor.storeId())) {
+                    if (OwnershipRules.discardsLaterWrite(before, after, actor.storeId())) {
                         events.discardedByOwner();
                     }
                 },
                 showsDurableOnly);
-        this.reads = new DurableReads(copy, stamps, largeReads);
-        this.life = new CopyLife(copy, actor, changes);
-        Promises promises = new Promises(copy.store(), stamps);
+        this.reads = new DurableReads(copy, timestamps, largeReads);
+        this.lifecycle = new ReplicaLifecycle(copy, actor, changes);
+        Promises promises = new Promises(copy.store(), timestamps);
         this.lateWrites = new LateWrites(copy.partition(), copy.store(), promises, events);
-        this.group = new GroupSide(copy, this.gate, merging, stamps, changes, reads, life, lateWrites);
-        this.repairWrites = new RepairWrites(copy, this.gate, merging, lateWrites, changes, forgotten, life);
-        this.repair = new RepairSide(copy, this.gate, stamps, promises, life, changes, reads, repairWrites, group);
+        this.stateMachine =
+                new RaftStateMachine(copy, this.gate, merging, timestamps, changes, reads, lifecycle, lateWrites);
+        this.repairWrites = new RepairWrites(copy, this.gate, merging, lateWrites, changes, forgotten, lifecycle);
+        this.repair = new RepairableReplica(
+                copy, this.gate, timestamps, promises, lifecycle, changes, reads, repairWrites, stateMachine);
     }
 
     /** The interface for anti-entropy repair. */
-    public RepairSide repair() {
+    public RepairableReplica repair() {
         return repair;
     }
 
     /** The interface for the partition's Raft group. */
-    public GroupSide group() {
-        return group;
+    public RaftStateMachine stateMachine() {
+        return stateMachine;
     }
 
     // --- reads
 
     /** Serves a version query from the index: the key's highest dot, or null if it is absent. */
-    public void question(Key key, long epoch, Consumer<@Nullable Dot> answer, Consumer<Refusal> refused) {
-        Refusal refusal = gate.judge(epoch);
+    public void queryVersion(Key key, long epoch, Consumer<@Nullable Dot> callback, Consumer<Refusal> refused) {
+        Refusal refusal = gate.check(epoch);
         if (refusal == null) {
-            changes.whenDurable(key, () -> reads.question(key, answer, refused));
+            changes.whenDurable(key, () -> reads.queryVersion(key, callback, refused));
         } else {
             refused.accept(refusal);
         }
@@ -106,12 +108,12 @@ public final class PartitionReplica {
      *     none
      */
     public void read(Key key, long epoch, int fullLimit, long known, ReadListener listener) {
-        Refusal refusal = gate.judge(epoch);
-        Held decided = group.committed(key);
+        Refusal refusal = gate.check(epoch);
+        RecordView committed = stateMachine.committed(key);
         if (refusal != null) {
             listener.refused(refusal);
-        } else if (decided != null) {
-            reads.show(decided, fullLimit, listener);
+        } else if (committed != null) {
+            reads.returnCommitted(committed, fullLimit, listener);
         } else {
             changes.whenDurable(key, () -> reads.read(key, fullLimit, known, listener));
         }
@@ -121,26 +123,26 @@ public final class PartitionReplica {
      * The ownership that a read reports for the key. A key with a Raft entry counts as fenced even if this replica has
      * no fence, for example because it joined after the promotion: the entry may be committed.
      */
-    public KeyOwnership ownership(Key key, Held held) {
+    public KeyOwnership ownership(Key key, RecordView held) {
         RecordMeta meta = held.meta();
         KeyOwnership stored = meta == null ? KeyOwnership.LEADERLESS : meta.ownership();
-        return stored == KeyOwnership.LEADERLESS && group.hasEntry(key) ? KeyOwnership.FENCED : stored;
+        return stored == KeyOwnership.LEADERLESS && stateMachine.hasEntry(key) ? KeyOwnership.FENCED : stored;
     }
 
     /** A page of the stored keys in order, including deleted ones. */
     public ListedKeys keys(Optional<Key> after, int limit, long epoch) {
-        Refusal refusal = gate.judge(epoch);
+        Refusal refusal = gate.check(epoch);
         return refusal == null ? reads.keys(after, limit) : new ListedKeys.Refused(refusal);
     }
 
     /** Like {@link #keys}, with each key's version and liveness. */
     public FoundKeys find(Optional<Key> after, int limit, long epoch) {
-        Refusal refusal = gate.judge(epoch);
+        Refusal refusal = gate.check(epoch);
         return refusal == null ? reads.find(after, limit) : new FoundKeys.Refused(refusal);
     }
 
     /** Decodes a stored record. If it is malformed, schedules its repair and returns null. */
-    public @Nullable KeyRecord decoded(Key key, byte[] held) {
+    public @Nullable KeyRecord decodeOrReportCorrupt(Key key, byte[] held) {
         return records.record(key, held);
     }
 
@@ -148,32 +150,33 @@ public final class PartitionReplica {
 
     /** Merges a client's write from another coordinator. */
     public void write(Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
-        Refusal refusal = gate.judge(epoch);
+        Refusal refusal = gate.check(epoch);
         if (refusal == null) {
             Change change = ofQuorum(key, lateWrites.ofClient(incoming, merging.ofIncoming(incoming, encoded)));
-            changes.change(key, change, new JudgedWrite(gate, epoch, listener));
+            changes.change(key, change, new EpochCheckedWrite(gate, epoch, listener));
         } else {
             listener.refused(refusal);
         }
     }
 
     /** Merges a record or hint from a replaced member. */
-    public void mergeGivenUp(Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
-        repairWrites.mergeGivenUp(key, incoming, encoded, epoch, listener);
+    public void mergeFromReplacedMember(
+            Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
+        repairWrites.mergeFromReplacedMember(key, incoming, encoded, epoch, listener);
     }
 
     /**
      * Merges a record from read repair or anti-entropy repair. It is acknowledged only after the store's HLC is durably
      * past every expiry that has been reached, so that no later read returns an expired value.
      *
-     * @param ofRead true for a read's write-back, which a fenced or Raft-owned key refuses; false for repair
+     * @param fromRead true for a read's write-back, which a fenced or Raft-owned key refuses; false for repair
      */
     public void writeBack(
-            Key key, KeyRecord incoming, byte[] encoded, long epoch, boolean ofRead, WriteListener listener) {
+            Key key, KeyRecord incoming, byte[] encoded, long epoch, boolean fromRead, WriteListener listener) {
         WriteListener pastExpiry = new WriteListener() {
             @Override
             public void durable() {
-                reads.pastExpiry(incoming.meta(), listener::durable);
+                reads.afterExpiryIsDurable(incoming.meta(), listener::durable);
             }
 
             @Override
@@ -181,7 +184,7 @@ public final class PartitionReplica {
                 listener.refused(why);
             }
         };
-        if (ofRead && gate.keeps(OwnershipRule.REFUSE_WRITE_BACKS)) {
+        if (fromRead && gate.keeps(OwnershipRule.REFUSE_WRITE_BACKS)) {
             repairWrites.writeBack(key, incoming, encoded, epoch, pastExpiry);
         } else {
             repairWrites.merge(key, incoming, encoded, epoch, pastExpiry);
@@ -189,33 +192,35 @@ public final class PartitionReplica {
     }
 
     /** Assigns a timestamp to a client's write, merges it with the current record, and appends the result. */
-    public void stamp(Key key, ClientWrite write, long epoch, StampListener listener) {
-        Refusal refusal = gate.judge(epoch);
+    public void coordinateWrite(Key key, ClientWrite write, long epoch, CoordinatedWriteListener listener) {
+        Refusal refusal = gate.check(epoch);
         if (refusal == null) {
-            refusal = judgeStamp(key);
+            refusal = checkCanCoordinate(key);
         }
         if (refusal != null) {
             listener.refused(refusal);
             return;
         }
-        stamps.whenReady(
-                write.found().greatestHlc(),
-                () -> changes.changeLater(
-                        key, ofQuorum(key, merging.ofClient(write)), JudgedWrite.stampedHere(gate, epoch, listener)));
+        timestamps.whenReady(
+                write.queried().greatestHlc(),
+                () -> changes.checkEpochAndChange(
+                        key,
+                        ofQuorum(key, merging.ofClient(write)),
+                        EpochCheckedWrite.coordinatedHere(gate, epoch, listener)));
     }
 
     private Change ofQuorum(Key key, Change change) {
         return gate.keeps(OwnershipRule.REFUSE_WRITES)
-                ? Ownership.ofQuorum(() -> group.claims(key) || gate.isWrittenByLeader(), change)
+                ? OwnershipRules.guardQuorumWrite(() -> stateMachine.isClaimed(key) || gate.isWrittenByLeader(), change)
                 : change;
     }
 
-    private @Nullable Refusal judgeStamp(Key key) {
-        if (life.isEmptied() || (forgotten.has(key) && merging.keepsWhatIsUnseen())) {
+    private @Nullable Refusal checkCanCoordinate(Key key) {
+        if (lifecycle.isEmptied() || (forgotten.has(key) && merging.keepsSiblings())) {
             // This actor lost some of its own versions, and the context of a new write would wrongly supersede them.
             return Refusal.CANNOT_SAY;
         }
-        return changes.mayOwe(key) ? null : Refusal.DISK_FULL;
+        return changes.canTrackFailedWrite(key) ? null : Refusal.DISK_FULL;
     }
 
     /** The number of keys with a write in flight, for metrics. */

@@ -3,7 +3,7 @@ package io.kvcluster.node.replica;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordStore.Scan;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.LinkedHashSet;
@@ -20,7 +20,7 @@ final class PartitionTree {
     private final int partition;
     private final int leaves;
     private MerkleTree tree;
-    private @Nullable Key passed;
+    private @Nullable Key lastScanned;
     private boolean ready;
     private long tombstones;
     /** Raft-owned keys that can eventually be released. */
@@ -39,8 +39,8 @@ final class PartitionTree {
         return ready;
     }
 
-    boolean growing() {
-        return !ready && passed != null;
+    boolean isBuilding() {
+        return !ready && lastScanned != null;
     }
 
     MerkleTree tree() {
@@ -59,7 +59,7 @@ final class PartitionTree {
 
     private void count(@Nullable RecordMeta meta, int by) {
         if (meta != null) {
-            tombstones += Collectable.mayBecome(meta) ? by : 0;
+            tombstones += Collectable.mayBecomeCollectable(meta) ? by : 0;
             releasable += Collectable.mayBeReleased(meta) ? by : 0;
         }
     }
@@ -68,7 +68,7 @@ final class PartitionTree {
         return fenced.isEmpty() ? List.of() : List.copyOf(fenced);
     }
 
-    private void follow(Key key, @Nullable RecordMeta now) {
+    private void trackFence(Key key, @Nullable RecordMeta now) {
         if (now != null && now.ownership() == KeyOwnership.FENCED) {
             fenced.add(key);
         } else if (!fenced.isEmpty()) {
@@ -79,7 +79,7 @@ final class PartitionTree {
     /** Discards the tree after a bulk change to the partition. */
     void reset() {
         ready = false;
-        passed = null;
+        lastScanned = null;
         tombstones = 0;
         releasable = 0;
         fenced.clear();
@@ -87,19 +87,19 @@ final class PartitionTree {
     }
 
     /** Adds up to {@code rows} keys from the store. Returns true when the tree is complete. */
-    boolean grow(RecordStore store, StoredRecords records, int rows) {
+    boolean build(RecordStore store, StoredRecords records, int rows) {
         if (ready) {
             return true;
         }
-        if (passed == null) {
+        if (lastScanned == null) {
             tree = new MerkleTree(leaves);
             tombstones = 0;
             releasable = 0;
         }
-        switch (store.scan(partition, Optional.ofNullable(passed), rows)) {
-            case Scan.CannotSay _ -> reset();
+        switch (store.scan(partition, Optional.ofNullable(lastScanned), rows)) {
+            case Scan.Unavailable _ -> reset();
             case Scan.Page page -> {
-                for (Row row : page.rows()) {
+                for (IndexRow row : page.rows()) {
                     RecordMeta meta = records.meta(row.meta());
                     if (meta == null) {
                         reset();
@@ -107,8 +107,8 @@ final class PartitionTree {
                     }
                     tree.replace(row.key().bytes(), 0, meta.digest());
                     count(meta, 1);
-                    follow(row.key(), meta);
-                    passed = row.key();
+                    trackFence(row.key(), meta);
+                    lastScanned = row.key();
                 }
                 ready = page.last();
             }
@@ -118,8 +118,8 @@ final class PartitionTree {
 
     /** Records a change of the key's durable record. Null stands for an absent key. */
     void replaced(Key key, @Nullable RecordMeta before, @Nullable RecordMeta after) {
-        follow(key, after);
-        if (!ready && (passed == null || key.compareTo(passed) > 0)) {
+        trackFence(key, after);
+        if (!ready && (lastScanned == null || key.compareTo(lastScanned) > 0)) {
             return;
         }
         tree.replace(key.bytes(), before == null ? 0 : before.digest(), after == null ? 0 : after.digest());

@@ -14,19 +14,19 @@ final class PendingKey {
     KeyRecord newest;
 
     @SuppressWarnings("NullAway.Init")
-    Ticket last;
+    PendingAppend last;
 
     /** The metadata in the index. */
     @Nullable RecordMeta durable;
 
     boolean loading;
     /** The local write of a version that was already sent to other replicas has failed. */
-    boolean owing;
+    boolean hasFailedWrite;
 
     /** Changes that wait for the values to load. */
     List<Runnable> blocked = List.of();
     /** Appends complete in order, so the head is nearly always removed first. */
-    final ArrayDeque<Ticket> onTheWay = new ArrayDeque<>(1);
+    final ArrayDeque<PendingAppend> inFlight = new ArrayDeque<>(1);
 
     PendingKey(@Nullable RecordMeta durable) {
         this.durable = durable;

@@ -10,10 +10,10 @@ import java.util.function.LongConsumer;
  * promise is the store's HLC floor, which no earlier promise exceeds. Confined to the partition's loop.
  */
 final class Promises {
-    private final StampSource stamps;
+    private final TimestampSource stamps;
     private long upTo;
 
-    Promises(RecordStore store, StampSource stamps) {
+    Promises(RecordStore store, TimestampSource stamps) {
         this.stamps = stamps;
         this.upTo = store.hlcFloor();
     }

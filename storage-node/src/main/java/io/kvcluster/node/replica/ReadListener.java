@@ -4,7 +4,7 @@ import io.kvcluster.node.command.Refusal;
 
 /** Receives exactly one result, on the partition's loop. */
 public interface ReadListener {
-    void held(Held held);
+    void onRecord(RecordView held);
 
     void refused(Refusal why);
 }

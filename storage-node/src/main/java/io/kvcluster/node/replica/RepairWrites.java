@@ -16,51 +16,51 @@ import java.util.List;
  * partition's loop.
  */
 final class RepairWrites {
-    private final StoredCopy copy;
+    private final ReplicaStorage storage;
     private final PartitionGate gate;
-    private final Merging merging;
+    private final MergeRules merging;
     private final LateWrites lateWrites;
     private final KeyChanges changes;
-    private final Forgotten forgotten;
-    private final CopyLife life;
+    private final LostDots lostDots;
+    private final ReplicaLifecycle lifecycle;
 
     RepairWrites(
-            StoredCopy copy,
+            ReplicaStorage storage,
             PartitionGate gate,
-            Merging merging,
+            MergeRules merging,
             LateWrites lateWrites,
             KeyChanges changes,
-            Forgotten forgotten,
-            CopyLife life) {
-        this.copy = copy;
+            LostDots lostDots,
+            ReplicaLifecycle lifecycle) {
+        this.storage = storage;
         this.gate = gate;
         this.merging = merging;
         this.lateWrites = lateWrites;
         this.changes = changes;
-        this.forgotten = forgotten;
-        this.life = life;
+        this.lostDots = lostDots;
+        this.lifecycle = lifecycle;
     }
 
     /** Merges a record from a hint or a repair session. */
     void merge(Key key, KeyRecord record, byte[] bytes, long epoch, WriteListener listener) {
-        KeyRecord incoming = Ownership.withoutFence(record);
+        KeyRecord incoming = OwnershipRules.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
-        Change change = Ownership.ofRepair(incoming, ofOthers(incoming, encoded));
+        Change change = OwnershipRules.guardRepair(incoming, ofOthers(incoming, encoded));
         if (!gate.keeps(OwnershipRule.MERGE_BEHIND_FENCES)) {
-            change = Ownership.stoppedByFences(record, change);
+            change = OwnershipRules.stoppedByFences(record, change);
         }
-        changes.changeLater(key, change, new JudgedWrite(gate, epoch, listener));
+        changes.checkEpochAndChange(key, change, new EpochCheckedWrite(gate, epoch, listener));
     }
 
     /** Merges a read's result, which a quorum must hold before the read returns. */
     void writeBack(Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
         Change change = ofOthers(incoming, encoded);
-        changes.changeLater(
+        changes.checkEpochAndChange(
                 key,
                 incoming.ownership() == KeyOwnership.OWNED
                         ? change
-                        : Ownership.ofQuorum(gate::isWrittenByLeader, change),
-                new JudgedWrite(gate, epoch, listener).with(SpacePriority.READ_REPAIR));
+                        : OwnershipRules.guardQuorumWrite(gate::isWrittenByLeader, change),
+                new EpochCheckedWrite(gate, epoch, listener).with(SpacePriority.READ_REPAIR));
     }
 
     private Change ofOthers(KeyRecord incoming, byte[] encoded) {
@@ -70,21 +70,22 @@ final class RepairWrites {
     }
 
     /** Merges a record or hint from a replaced member. */
-    void mergeGivenUp(Key key, KeyRecord record, byte[] bytes, long epoch, WriteListener listener) {
-        KeyRecord incoming = Ownership.withoutFence(record);
+    void mergeFromReplacedMember(Key key, KeyRecord record, byte[] bytes, long epoch, WriteListener listener) {
+        KeyRecord incoming = OwnershipRules.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
         Change change = incoming.ownership() != KeyOwnership.LEADERLESS
-                ? lateWrites.ofGroupGivenUp(incoming, merging.ofIncoming(incoming, encoded))
-                : Ownership.ofRepair(incoming, lateWrites.ofGivenUp(incoming, merging.ofRest(incoming, encoded)));
-        changes.changeLater(key, change, new JudgedWrite(gate, epoch, listener));
+                ? lateWrites.ofGroupFromReplacedMember(incoming, merging.ofIncoming(incoming, encoded))
+                : OwnershipRules.guardRepair(
+                        incoming, lateWrites.ofReplacedMember(incoming, merging.ofRest(incoming, encoded)));
+        changes.checkEpochAndChange(key, change, new EpochCheckedWrite(gate, epoch, listener));
     }
 
     KeyRecord join(KeyRecord one, KeyRecord other) {
-        return merging.join(Ownership.withoutFence(one), Ownership.withoutFence(other));
+        return merging.join(OwnershipRules.withoutFence(one), OwnershipRules.withoutFence(other));
     }
 
     /** Removes all versions of the key, regardless of ownership, if its digest is unchanged. A fence is kept. */
-    void bury(Key key, long digest, long epoch, WriteListener listener) {
+    void deleteIfUnchanged(Key key, long digest, long epoch, WriteListener listener) {
         Change burial = (meta, full) -> {
             if (meta == null || meta.digest() != digest) {
                 return Decision.Covered.COVERED;
@@ -94,7 +95,7 @@ final class RepairWrites {
             KeyRecord gone = new KeyRecord(owner, List.of(), meta.context());
             return new Decision.Append(gone, RecordCodec.encode(gone));
         };
-        changes.change(key, burial, new JudgedWrite(gate, epoch, listener));
+        changes.change(key, burial, new EpochCheckedWrite(gate, epoch, listener));
     }
 
     /**
@@ -104,17 +105,17 @@ final class RepairWrites {
      * @param lostUpTo a missing version at or below this timestamp exists on no replica and is discarded; 0 if unknown
      */
     void restore(Key key, KeyRecord found, long lostUpTo, long epoch, RestoreListener listener) {
-        Restoring restoring = new Restoring(key, found, forgotten.isFull() ? 0 : lostUpTo, listener);
-        changes.change(key, restoring.change(), new JudgedWrite(gate, epoch, restoring));
+        Restoring restoring = new Restoring(key, found, lostDots.isFull() ? 0 : lostUpTo, listener);
+        changes.change(key, restoring.change(), new EpochCheckedWrite(gate, epoch, restoring));
     }
 
     /**
      * For a replica that is being drained. This store coordinates no write there before it receives the partition
      * again.
      */
-    void restoreLeft(Key key, KeyRecord found, long lostUpTo, RestoreListener listener) {
+    void restoreUnchecked(Key key, KeyRecord found, long lostUpTo, RestoreListener listener) {
         Restoring restoring = new Restoring(key, found, lostUpTo, listener);
-        changes.change(key, restoring.change(), JudgedWrite.unjudged(gate, restoring));
+        changes.change(key, restoring.change(), EpochCheckedWrite.unchecked(gate, restoring));
     }
 
     private final class Restoring implements WriteListener {
@@ -123,26 +124,26 @@ final class RepairWrites {
         private final Salvage salvage;
 
         Restoring(Key key, KeyRecord record, long lostUpTo, RestoreListener listener) {
-            KeyRecord found = Ownership.withoutFence(record);
+            KeyRecord found = OwnershipRules.withoutFence(record);
             this.key = key;
             this.listener = listener;
             byte[] encoded = RecordCodec.encode(found);
             this.salvage = new Salvage(found, encoded, merging.ofIncoming(found, encoded), lostUpTo, dots -> {
-                life.next();
-                if (forgotten.add(key, dots)) {
-                    copy.store().forgetsStamps();
+                lifecycle.nextGeneration();
+                if (lostDots.add(key, dots)) {
+                    storage.store().markWritesDiscarded();
                 }
             });
         }
 
         Change change() {
-            return Ownership.behindFence(salvage);
+            return OwnershipRules.behindFence(salvage);
         }
 
         @Override
         public void durable() {
             if (salvage.hasLost()) {
-                forgetNothing(key);
+                removeEmptyRecord(key);
                 listener.lost();
             } else {
                 listener.restored();
@@ -152,19 +153,19 @@ final class RepairWrites {
         @Override
         public void refused(Refusal why) {
             if (salvage.hasLost()) {
-                forgotten.remove(key);
+                lostDots.remove(key);
             }
             listener.refused(why);
         }
     }
 
     /** No replica had the key. The empty record has superseded the corrupt one in the log and can now be removed. */
-    private void forgetNothing(Key key) {
+    private void removeEmptyRecord(Key key) {
         if (!changes.isPending(key)
-                && copy.store().lookup(copy.partition(), key) instanceof Lookup.Found held
-                && RecordMeta.EMPTY.equals(copy.records().meta(held.meta()))
-                && copy.store().forget(copy.partition(), key, held.at())) {
-            copy.tree().replaced(key, RecordMeta.EMPTY, null);
+                && storage.store().lookup(storage.partition(), key) instanceof Lookup.Found held
+                && RecordMeta.EMPTY.equals(storage.records().meta(held.meta()))
+                && storage.store().removeFromIndex(storage.partition(), key, held.at())) {
+            storage.tree().replaced(key, RecordMeta.EMPTY, null);
         }
     }
 }

@@ -20,19 +20,19 @@ public final class Replicas {
      * @param gate judges under which ring they act
      * @param clocks a new clock for each call, started above all that the store ever gave
      * @param time of the whole node
-     * @param ending of each stamp
+     * @param suffix of each stamp
      * @param showsDurableOnly a question that meets a version on its way to the disk waits for it
      * @param ownership whether a rule is kept
      */
     public record Shared(
             Actor actor,
             RecordStore store,
-            StoreFindings findings,
+            StoreEventRouter findings,
             EpochGate gate,
             Supplier<ConflictPolicy> policies,
             Supplier<HlcClock> clocks,
             NodeTime time,
-            StampEnding ending,
+            TimestampSuffix suffix,
             ReplicaEvents events,
             boolean showsDurableOnly,
             Predicate<OwnershipRule> ownership) {}
@@ -41,21 +41,21 @@ public final class Replicas {
 
     /** Returns the replicas by partition. Partition p belongs to loop p mod the number of loops. */
     public static List<PartitionReplica> of(int partitions, List<Loop> loops, Shared shared) {
-        List<StampSource> stamps = new ArrayList<>();
+        List<TimestampSource> stamps = new ArrayList<>();
         for (Loop loop : loops) {
-            stamps.add(new ReservedStamps(
-                    shared.clocks().get(), shared.actor(), shared.store(), loop, shared.time(), shared.ending()));
+            stamps.add(new ReservedTimestamps(
+                    shared.clocks().get(), shared.actor(), shared.store(), loop, shared.time(), shared.suffix()));
         }
         List<LargeReads> largeReads = loops.stream().map(_ -> new LargeReads()).toList();
         List<PartitionReplica> replicas = new ArrayList<>();
         for (int p = 0; p < partitions; p++) {
             int loop = p % loops.size();
-            StampSource ofLoop = stamps.get(loop);
+            TimestampSource ofLoop = stamps.get(loop);
             replicas.add(new PartitionReplica(
-                    shared.findings().copy(p, shared.store(), loops.get(loop), shared.events()),
+                    shared.findings().storageOf(p, shared.store(), loops.get(loop), shared.events()),
                     shared.actor(),
                     shared.gate(),
-                    new Merging(shared.policies(), ofLoop, shared.events()),
+                    new MergeRules(shared.policies(), ofLoop, shared.events()),
                     ofLoop,
                     shared.events(),
                     largeReads.get(loop),

@@ -27,7 +27,7 @@ final class StoredRecords {
         try {
             return RecordCodec.decodeMeta(shown);
         } catch (MalformedRecordException damaged) {
-            store.indexDamaged(partition, damaged);
+            store.reportIndexDamage(partition, damaged);
             return null;
         }
     }

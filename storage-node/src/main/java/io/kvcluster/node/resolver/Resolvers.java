@@ -57,7 +57,7 @@ public final class Resolvers {
             done.accept(null);
             return;
         }
-        call.limit = loop.after(Limits.RESOLVER_MILLIS * 1_000_000L, call::giveUp);
+        call.timeoutTimer = loop.schedule(Limits.RESOLVER_MILLIS * 1_000_000L, call::onTimeout);
     }
 
     /**
@@ -71,7 +71,7 @@ public final class Resolvers {
         private final Loop loop;
         private final Consumer<byte @Nullable []> done;
         /** Accessed only on the loop. */
-        Loop.@Nullable Timer limit;
+        Loop.@Nullable Timer timeoutTimer;
 
         private boolean ended;
         private final AtomicInteger state = new AtomicInteger(WAITING);
@@ -79,7 +79,7 @@ public final class Resolvers {
         private static final int WAITING = 0;
         private static final int RUNNING = 1;
         private static final int OVERDUE = 2;
-        private static final int OVER = 3;
+        private static final int DONE = 3;
 
         Call(ConflictResolver resolver, Key key, List<byte[]> values, Loop loop, Consumer<byte @Nullable []> done) {
             this.resolver = resolver;
@@ -103,13 +103,13 @@ public final class Resolvers {
                 failure = Failure.THREW;
                 log.warn("event=resolver-threw resolver={} key={} error={}", resolver.name(), key, thrown.toString());
             }
-            if (state.getAndSet(OVER) == OVERDUE) {
+            if (state.getAndSet(DONE) == OVERDUE) {
                 overdue.decrementAndGet();
                 return;
             }
             byte[] value = failure == null ? result : null;
             Failure why = failure;
-            loop.post(() -> end(value, why));
+            loop.post(() -> complete(value, why));
         }
 
         private byte[] merged() {
@@ -123,22 +123,22 @@ public final class Resolvers {
             return merged;
         }
 
-        private void giveUp() {
+        private void onTimeout() {
             if (state.compareAndSet(RUNNING, OVERDUE)) {
                 overdue.incrementAndGet();
             } else {
-                state.compareAndSet(WAITING, OVER);
+                state.compareAndSet(WAITING, DONE);
             }
-            end(null, Failure.TOO_SLOW);
+            complete(null, Failure.TOO_SLOW);
         }
 
-        private void end(byte @Nullable [] value, @Nullable Failure why) {
+        private void complete(byte @Nullable [] value, @Nullable Failure why) {
             if (ended) {
                 return;
             }
             ended = true;
-            if (limit != null) {
-                limit.cancel();
+            if (timeoutTimer != null) {
+                timeoutTimer.cancel();
             }
             if (why == null) {
                 events.resolved(values.size());

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Converts client timeouts to command deadlines, in nanoseconds on the monotonic clock. */
 public final class Deadlines {
-    private static final long STANDARD = TimeUnit.MILLISECONDS.toNanos(Limits.DEFAULT_DEADLINE_MILLIS);
-    private static final long LONGEST = TimeUnit.MILLISECONDS.toNanos(Limits.MAX_DEADLINE_MILLIS);
-    private static final long LARGEST_MARGIN = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long DEFAULT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.DEFAULT_DEADLINE_MILLIS);
+    private static final long MAX_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.MAX_DEADLINE_MILLIS);
+    private static final long MAX_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Clock clock;
 
@@ -17,21 +17,21 @@ public final class Deadlines {
     }
 
     /** Returns the deadline for a request without a timeout. */
-    public long standard() {
-        return clock.nanos() + STANDARD;
+    public long defaultDeadline() {
+        return clock.nanos() + DEFAULT_TIMEOUT_NANOS;
     }
 
     /**
      * Returns the deadline for a client with the given time left. It reserves 10%, at most 50 ms, for the response, so
      * that the client receives the actual outcome before its own timeout fires.
      */
-    public long within(long leftNanos) {
-        long left = Math.clamp(leftNanos, 0, LONGEST);
-        return clock.nanos() + left - Math.min(left / 10, LARGEST_MARGIN);
+    public long fromTimeout(long timeoutNanos) {
+        long left = Math.clamp(timeoutNanos, 0, MAX_TIMEOUT_NANOS);
+        return clock.nanos() + left - Math.min(left / 10, MAX_MARGIN_NANOS);
     }
 
     /** Returns the time until the deadline; negative if it has passed. */
-    public long leftNanos(long deadlineNanos) {
+    public long remainingNanos(long deadlineNanos) {
         return deadlineNanos - clock.nanos();
     }
 }

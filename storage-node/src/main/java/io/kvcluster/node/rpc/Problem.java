@@ -3,9 +3,9 @@ package io.kvcluster.node.rpc;
 import io.grpc.Status;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.wire.Answers;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.Levels;
+import io.kvcluster.node.wire.ResponseCodec;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,7 +24,7 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
         /** The write may have been applied, or may still be applied later. */
         MAYBE_APPLIED,
         /** A read did not complete. No data was changed. */
-        READ_UNANSWERED
+        READ_INCOMPLETE
     }
 
     /** Name of the detail that holds the leader's address. */
@@ -33,16 +33,16 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
     /** Unpadded base64url, the text encoding of contexts and binary keys. It is safe in URLs and headers. */
     public static final Base64.Encoder BASE64URL = Base64.getUrlEncoder().withoutPadding();
 
-    private boolean unknown() {
+    private boolean isOutcomeUnknown() {
         return effect != Effect.NONE;
     }
 
     public int httpStatus() {
-        return Statuses.http(reason, unknown());
+        return StatusCodes.http(reason, isOutcomeUnknown());
     }
 
     public Status.Code grpcStatus() {
-        return Statuses.grpc(reason, unknown());
+        return StatusCodes.grpc(reason, isOutcomeUnknown());
     }
 
     public static Problem of(InvalidRequest refusal) {
@@ -70,7 +70,7 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
 
     public static Problem of(Outcome.Unknown unknown, boolean write) {
         if (!write) {
-            return new Problem(unknown.reason(), Effect.READ_UNANSWERED, true, unknown.message(), Map.of());
+            return new Problem(unknown.reason(), Effect.READ_INCOMPLETE, true, unknown.message(), Map.of());
         }
         String message = unknown.message().contains("may have been applied")
                 ? unknown.message()
@@ -84,13 +84,13 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
     public static Problem notFound(Outcome.Read read, long callerEpoch) {
         Map<String, Object> details = new LinkedHashMap<>();
         putUnlessEmpty(details, "context", BASE64URL.encodeToString(read.contextToken()));
-        details.put("consistency", Levels.name(read.service().level()));
-        details.put("node", read.service().node());
-        details.put("replicas", read.service().replicas());
-        if (callerEpoch < read.service().ringEpoch()) {
-            details.put("ringEpoch", read.service().ringEpoch());
+        details.put("consistency", Levels.name(read.servedBy().level()));
+        details.put("node", read.servedBy().node());
+        details.put("replicas", read.servedBy().replicas());
+        if (callerEpoch < read.servedBy().ringEpoch()) {
+            details.put("ringEpoch", read.servedBy().ringEpoch());
         }
-        return new Problem(Reason.NOT_FOUND, Effect.NONE, false, Answers.NOT_FOUND_MESSAGE, details);
+        return new Problem(Reason.NOT_FOUND, Effect.NONE, false, ResponseCodec.NOT_FOUND_MESSAGE, details);
     }
 
     public static Problem noRing() {
@@ -102,9 +102,9 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
                 Map.of());
     }
 
-    public static Problem overloaded(String what) {
+    public static Problem overloaded(String cause) {
         return new Problem(
-                Reason.OVERLOADED, Effect.NONE, true, what + "; nothing was applied, try again later", Map.of());
+                Reason.OVERLOADED, Effect.NONE, true, cause + "; nothing was applied, try again later", Map.of());
     }
 
     public static Problem shuttingDown() {

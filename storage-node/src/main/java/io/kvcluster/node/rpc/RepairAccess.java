@@ -11,8 +11,8 @@ import java.util.function.Consumer;
  * block.
  */
 public interface RepairAccess {
-    RepairResponse ask(RepairRequest request);
+    RepairResponse startRepair(RepairRequest request);
 
     /** @param done called once, on any thread, after earlier repair requests have taken effect */
-    void tell(GetRepairRequest request, Consumer<GetRepairResponse> done);
+    void getRepair(GetRepairRequest request, Consumer<GetRepairResponse> done);
 }

@@ -20,8 +20,8 @@ public final class ResponseMemory {
      */
     public static final int SMALL_BYTES = 64 * 1024;
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long STALL_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The outcome of a read whose response does not fit in the budget. */
     public static final Outcome.NotApplied FULL = new Outcome.NotApplied(
@@ -34,7 +34,7 @@ public final class ResponseMemory {
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong nextCheck;
     private final Queue<Client> clients = new ConcurrentLinkedQueue<>();
-    private final LongAdder refused = new LongAdder();
+    private final LongAdder rejections = new LongAdder();
 
     public ResponseMemory(long maxBytes, Clock clock) {
         this.maxBytes = maxBytes;
@@ -52,15 +52,15 @@ public final class ResponseMemory {
     }
 
     /** @param disconnect closes the client's connection; may be called repeatedly and from any thread */
-    public Client client(Runnable disconnect) {
+    public Client registerClient(Runnable disconnect) {
         Client client = new Client(disconnect);
         clients.add(client);
         return client;
     }
 
     /** Returns the number of responses rejected since startup. */
-    public long refused() {
-        return refused.sum();
+    public long rejections() {
+        return rejections.sum();
     }
 
     long used() {
@@ -70,11 +70,11 @@ public final class ResponseMemory {
     private void disconnectStalled() {
         long now = clock.nanos();
         long next = nextCheck.get();
-        if (now - next < 0 || !nextCheck.compareAndSet(next, now + CHECK_NANOS)) {
+        if (now - next < 0 || !nextCheck.compareAndSet(next, now + STALL_CHECK_INTERVAL_NANOS)) {
             return;
         }
         for (Client client : clients) {
-            if (client.held.get() > 0 && now - client.moved > PATIENCE_NANOS) {
+            if (client.reservedBytes.get() > 0 && now - client.lastProgressNanos > STALL_TIMEOUT_NANOS) {
                 client.disconnect.run();
             }
         }
@@ -83,30 +83,30 @@ public final class ResponseMemory {
     /** Tracks the undelivered responses of one client. */
     public final class Client {
         private final Runnable disconnect;
-        private final AtomicLong held = new AtomicLong();
+        private final AtomicLong reservedBytes = new AtomicLong();
         /** Monotonic time at which the client last consumed data or had none pending. */
-        private volatile long moved;
+        private volatile long lastProgressNanos;
 
         private Client(Runnable disconnect) {
             this.disconnect = disconnect;
         }
 
         /** Reserves bytes. Returns false, and reserves nothing, if the budget is exhausted. */
-        public boolean take(long bytes) {
-            long most = bytes > SMALL_BYTES ? maxBytes / 4 * 3 : maxBytes;
-            if (used.get() + bytes > most) {
+        public boolean tryReserve(long bytes) {
+            long limit = bytes > SMALL_BYTES ? maxBytes / 4 * 3 : maxBytes;
+            if (used.get() + bytes > limit) {
                 disconnectStalled();
-                refused.increment();
+                rejections.increment();
                 return false;
             }
-            takeAnyway(bytes);
+            forceReserve(bytes);
             return true;
         }
 
         /** Reserves bytes even above the limit, for a response that must be sent, such as that of an applied write. */
-        public void takeAnyway(long bytes) {
-            if (held.getAndAdd(bytes) == 0) {
-                moved = clock.nanos();
+        public void forceReserve(long bytes) {
+            if (reservedBytes.getAndAdd(bytes) == 0) {
+                lastProgressNanos = clock.nanos();
             }
             if (used.addAndGet(bytes) > maxBytes / 2) {
                 disconnectStalled();
@@ -116,49 +116,49 @@ public final class ResponseMemory {
         /** Releases bytes that were delivered or dropped. */
         public void release(long bytes) {
             if (bytes > 0) {
-                moved = clock.nanos();
-                held.addAndGet(-bytes);
+                lastProgressNanos = clock.nanos();
+                reservedBytes.addAndGet(-bytes);
                 used.addAndGet(-bytes);
             }
         }
 
         /** Unregisters the client after its connection has closed. Its reserved bytes must still be released. */
-        public void leave() {
+        public void unregister() {
             clients.remove(this);
         }
 
         /** Creates the reservation for one request. */
-        public Response response() {
-            return new Response(this);
+        public Reservation newReservation() {
+            return new Reservation(this);
         }
     }
 
     /** The bytes reserved for one request until it completes. */
-    public static final class Response {
-        private static final long ENDED = -1;
+    public static final class Reservation {
+        private static final long CLOSED = -1;
 
         private final Client client;
-        private final AtomicLong held = new AtomicLong();
+        private final AtomicLong reservedBytes = new AtomicLong();
 
-        private Response(Client client) {
+        private Reservation(Client client) {
             this.client = client;
         }
 
         /**
          * Reserves bytes. Returns false, and reserves nothing, if the budget is exhausted or the request has completed.
          */
-        public boolean take(long bytes) {
-            return client.take(bytes) && keep(bytes);
+        public boolean tryReserve(long bytes) {
+            return client.tryReserve(bytes) && addUnlessClosed(bytes);
         }
 
-        /** See {@link Client#takeAnyway}. */
-        public void takeAnyway(long bytes) {
-            client.takeAnyway(bytes);
-            keep(bytes);
+        /** See {@link Client#forceReserve}. */
+        public void forceReserve(long bytes) {
+            client.forceReserve(bytes);
+            addUnlessClosed(bytes);
         }
 
-        private boolean keep(long bytes) {
-            boolean late = held.getAndUpdate(before -> before == ENDED ? ENDED : before + bytes) == ENDED;
+        private boolean addUnlessClosed(long bytes) {
+            boolean late = reservedBytes.getAndUpdate(before -> before == CLOSED ? CLOSED : before + bytes) == CLOSED;
             if (late) {
                 client.release(bytes);
             }
@@ -167,12 +167,12 @@ public final class ResponseMemory {
 
         /** Releases the bytes reserved so far, so that the encoded response can be reserved in place of the values. */
         public void release() {
-            client.release(held.getAndUpdate(before -> before == ENDED ? ENDED : 0));
+            client.release(reservedBytes.getAndUpdate(before -> before == CLOSED ? CLOSED : 0));
         }
 
         /** Releases the reservation permanently, after the response was delivered or dropped. */
-        public void end() {
-            client.release(held.getAndSet(ENDED));
+        public void close() {
+            client.release(reservedBytes.getAndSet(CLOSED));
         }
     }
 }

@@ -8,12 +8,12 @@ import java.time.Duration;
  *
  * @param requests maximum in-flight requests, separately for gRPC and HTTP
  * @param requestBytes maximum total size of in-flight requests, separately for gRPC and HTTP
- * @param grpcAnswerBytes direct memory for undelivered gRPC responses
- * @param httpAnswerBytes heap for undelivered HTTP responses
+ * @param grpcResponseBytes direct memory for undelivered gRPC responses
+ * @param httpResponseBytes heap for undelivered HTTP responses
  * @param bodyTimeout maximum time to receive an HTTP body
  */
 public record RpcLimits(
-        int requests, long requestBytes, long grpcAnswerBytes, long httpAnswerBytes, Duration bodyTimeout) {
+        int requests, long requestBytes, long grpcResponseBytes, long httpResponseBytes, Duration bodyTimeout) {
     /** Maximum JSON body. A value of {@link Limits#VALUE_BYTES} fits even if every byte is a six-character escape. */
     public static final int BODY_BYTES = 8 * 1024 * 1024;
 

@@ -16,7 +16,7 @@ public final class DeadlineWheel {
     private final long originNanos;
     private final @Nullable Entry[] buckets = new @Nullable Entry[BUCKETS];
     private int size;
-    private boolean turning;
+    private boolean ticking;
 
     /** The buckets of all earlier ticks have been processed. */
     private long nextTick;
@@ -25,8 +25,8 @@ public final class DeadlineWheel {
     public abstract static class Entry {
         private final long deadlineNanos;
         private int bucket;
-        private @Nullable Entry before;
-        private @Nullable Entry after;
+        private @Nullable Entry previous;
+        private @Nullable Entry next;
 
         /** @param deadlineNanos on the wheel's clock */
         protected Entry(long deadlineNanos) {
@@ -44,16 +44,16 @@ public final class DeadlineWheel {
     }
 
     public void add(Entry entry) {
-        if (!turning) {
+        if (!ticking) {
             nextTick = tickOf(clock.nanos());
-            turning = true;
-            loop.after(TICK_NANOS, this::turn);
+            ticking = true;
+            loop.schedule(TICK_NANOS, this::onTick);
         }
         entry.bucket = (int) (Math.max(nextTick, tickOf(entry.deadlineNanos)) % BUCKETS);
         Entry head = buckets[entry.bucket];
-        entry.after = head;
+        entry.next = head;
         if (head != null) {
-            head.before = entry;
+            head.previous = entry;
         }
         buckets[entry.bucket] = entry;
         size++;
@@ -61,22 +61,22 @@ public final class DeadlineWheel {
 
     /** Removes an entry. Must be called exactly once for each added entry. */
     public void remove(Entry entry) {
-        Entry before = entry.before;
-        Entry after = entry.after;
+        Entry before = entry.previous;
+        Entry after = entry.next;
         if (before == null) {
             buckets[entry.bucket] = after;
         } else {
-            before.after = after;
+            before.next = after;
         }
         if (after != null) {
-            after.before = before;
+            after.previous = before;
         }
-        entry.before = null;
-        entry.after = null;
+        entry.previous = null;
+        entry.next = null;
         size--;
     }
 
-    private void turn() {
+    private void onTick() {
         long now = clock.nanos();
         long nowTick = tickOf(now);
         // A bucket is processed after its tick has ended. After a long pause, one revolution covers all buckets.
@@ -86,16 +86,16 @@ public final class DeadlineWheel {
         }
         nextTick = Math.max(nextTick, nowTick);
         if (size == 0) {
-            turning = false;
+            ticking = false;
         } else {
-            loop.after(TICK_NANOS, this::turn);
+            loop.schedule(TICK_NANOS, this::onTick);
         }
     }
 
     private void expire(int bucket, long now) {
         Entry entry = buckets[bucket];
         while (entry != null) {
-            Entry after = entry.after;
+            Entry after = entry.next;
             if (entry.deadlineNanos - now <= 0) {
                 entry.expired();
                 // The callback may have changed the list, so restart from its head.

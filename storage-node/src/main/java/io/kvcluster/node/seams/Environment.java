@@ -15,16 +15,16 @@ public interface Environment {
     RandomGenerator newRandom(String purpose);
 
     /** Creates and starts a loop. In production, {@code name} is the thread name. */
-    Loop newLoop(String name, int mailbox);
+    Loop newLoop(String name, int mailboxCapacity);
 
     /**
      * Creates and starts the core loops (core-0, core-1, ...), which own the partitions. In production they also serve
      * network connections. Call once.
      */
-    default List<Loop> newCores(int count, int mailbox) {
+    default List<Loop> newCoreLoops(int count, int mailboxCapacity) {
         List<Loop> cores = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            cores.add(newLoop("core-" + i, mailbox));
+            cores.add(newLoop("core-" + i, mailboxCapacity));
         }
         return cores;
     }
@@ -38,7 +38,7 @@ public interface Environment {
     Disk disk();
 
     /** Returns the recent CPU utilization from 0 to 1, or 0 if it is unknown. Takes about a millisecond. */
-    double processorLoad();
+    double cpuLoad();
 
     /**
      * Returns the kernel's boot ID, or an empty string if it is unknown. An unchanged ID proves that no power loss
@@ -47,7 +47,7 @@ public interface Environment {
     String bootId();
 
     /** Stops the process immediately, because continuing could lose data. Does not return in production. */
-    void halt(int exitCode, String why);
+    void halt(int exitCode, String reason);
 
     /** A thread pool for blocking work. */
     interface Worker {

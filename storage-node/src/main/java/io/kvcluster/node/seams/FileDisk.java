@@ -24,11 +24,11 @@ public final class FileDisk implements Disk {
      * Chunk size for zero-filling. With larger chunks, later small writes and fsyncs to the same range used more CPU
      * time.
      */
-    private static final int ZEROES = 1 << 17;
+    private static final int ZERO_FILL_BYTES = 1 << 17;
     /**
      * A new file is synced at this interval in bytes. One large sync at the end would delay other fsyncs on the disk.
      */
-    private static final int FORCE_EVERY = 2 << 20;
+    private static final int FORCE_INTERVAL_BYTES = 2 << 20;
 
     private final Path root;
 
@@ -48,7 +48,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public DiskFile create(String name, long length) throws IOException {
-        FileChannel channel = told(
+        FileChannel channel = withFileName(
                 name,
                 () -> FileChannel.open(
                         path(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
@@ -86,12 +86,12 @@ public final class FileDisk implements Disk {
 
     @Override
     public void makeDirectory(String name) throws IOException {
-        told(name, () -> Files.createDirectories(path(name)));
+        withFileName(name, () -> Files.createDirectories(path(name)));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        told(to, () -> Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE));
+        withFileName(to, () -> Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE));
     }
 
     @Override
@@ -112,7 +112,7 @@ public final class FileDisk implements Disk {
     @Override
     public void syncDirectory(String name) throws IOException {
         try (FileChannel directory = FileChannel.open(path(name), StandardOpenOption.READ)) {
-            told(name, () -> {
+            withFileName(name, () -> {
                 directory.force(true);
                 return directory;
             });
@@ -125,7 +125,7 @@ public final class FileDisk implements Disk {
         FileLock lock;
         try {
             lock = channel.tryLock();
-        } catch (OverlappingFileLockException samePocess) {
+        } catch (OverlappingFileLockException sameProcess) {
             lock = null;
         }
         if (lock == null) {
@@ -154,16 +154,16 @@ public final class FileDisk implements Disk {
         T run() throws IOException;
     }
 
-    private static <T> T told(String name, Access<T> access) throws IOException {
+    private static <T> T withFileName(String name, Access<T> access) throws IOException {
         try {
             return access.run();
         } catch (IOException failed) {
-            throw named(name, failed);
+            throw translateException(name, failed);
         }
     }
 
     /** Adds the file name to an exception and detects a full disk. Java exposes the errno only as message text. */
-    static IOException named(String name, IOException failed) {
+    static IOException translateException(String name, IOException failed) {
         String message = String.valueOf(failed.getMessage());
         if (message.contains("No space left on device") || message.contains("Disk quota exceeded")) {
             return new DiskFullException(name + ": " + message);
@@ -183,12 +183,12 @@ public final class FileDisk implements Disk {
         }
 
         private void fill(long length) throws IOException {
-            ByteBuffer zeroes = ByteBuffer.allocateDirect((int) Math.min(length, ZEROES));
+            ByteBuffer zeroes = ByteBuffer.allocateDirect((int) Math.min(length, ZERO_FILL_BYTES));
             for (long at = 0; at < length; ) {
                 zeroes.clear().limit((int) Math.min(length - at, zeroes.capacity()));
                 at += zeroes.remaining();
                 write(zeroes, at - zeroes.remaining());
-                if (at % FORCE_EVERY == 0) {
+                if (at % FORCE_INTERVAL_BYTES == 0) {
                     force();
                 }
             }
@@ -206,7 +206,7 @@ public final class FileDisk implements Disk {
                     total += read;
                 }
             } catch (IOException failed) {
-                throw named(name, failed);
+                throw translateException(name, failed);
             }
             return total;
         }
@@ -219,7 +219,7 @@ public final class FileDisk implements Disk {
                     at += channel.write(from, at);
                 }
             } catch (IOException failed) {
-                throw named(name, failed);
+                throw translateException(name, failed);
             }
         }
 
@@ -228,7 +228,7 @@ public final class FileDisk implements Disk {
             try {
                 channel.force(false);
             } catch (IOException failed) {
-                throw named(name, failed);
+                throw translateException(name, failed);
             }
         }
 
@@ -239,7 +239,7 @@ public final class FileDisk implements Disk {
 
         @Override
         public void truncate(long length) throws IOException {
-            told(name, () -> channel.truncate(length));
+            withFileName(name, () -> channel.truncate(length));
         }
 
         @Override

@@ -16,7 +16,7 @@ public interface Loop {
     void post(Runnable task);
 
     /** Schedules a task after at least the given delay. Call only on this loop, or before it starts. */
-    Timer after(long nanos, Runnable task);
+    Timer schedule(long nanos, Runnable task);
 
     /** Returns true if called on this loop's thread. */
     boolean isCurrent();

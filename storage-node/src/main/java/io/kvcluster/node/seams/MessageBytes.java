@@ -17,16 +17,16 @@ public final class MessageBytes extends ByteOutput {
 
     /** Returns a view of the bytes. Copies them only if they are not backed by a single array. */
     public static MessageBytes of(ByteString bytes) {
-        MessageBytes place = new MessageBytes();
+        MessageBytes view = new MessageBytes();
         try {
-            UnsafeByteOperations.unsafeWriteTo(bytes, place);
+            UnsafeByteOperations.unsafeWriteTo(bytes, view);
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }
-        if (place.length != bytes.size()) {
-            place.writeLazy(bytes.toByteArray(), 0, bytes.size());
+        if (view.length != bytes.size()) {
+            view.writeLazy(bytes.toByteArray(), 0, bytes.size());
         }
-        return place;
+        return view;
     }
 
     /** Returns the backing array, in which the bytes begin at {@link #start}. */
@@ -39,7 +39,7 @@ public final class MessageBytes extends ByteOutput {
     }
 
     /** Returns the backing array if the bytes fill it, as received bytes do; otherwise a copy. */
-    public byte[] whole() {
+    public byte[] toArray() {
         return array.length == length ? array : Arrays.copyOfRange(array, start, start + length);
     }
 

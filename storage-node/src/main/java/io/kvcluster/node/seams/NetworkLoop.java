@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Adapts a Netty event loop to {@link Loop}. Tasks run in submission order, interleaved with network I/O. */
 final class NetworkLoop implements Loop {
     /** Delays of at least this length use the timing wheel, and may fire up to two ticks late. */
-    private static final long WHEEL_NANOS = 2 * DeadlineWheel.TICK_NANOS;
+    private static final long MIN_WHEEL_DELAY_NANOS = 2 * DeadlineWheel.TICK_NANOS;
 
     private final EventLoop eventLoop;
     private final int capacity;
@@ -61,15 +61,15 @@ final class NetworkLoop implements Loop {
     }
 
     @Override
-    public Timer after(long nanos, Runnable task) {
-        if (nanos >= WHEEL_NANOS && eventLoop.inEventLoop()) {
-            Deadline deadline = new Deadline(System.nanoTime() + nanos, task);
+    public Timer schedule(long nanos, Runnable task) {
+        if (nanos >= MIN_WHEEL_DELAY_NANOS && eventLoop.inEventLoop()) {
+            WheelTimer deadline = new WheelTimer(System.nanoTime() + nanos, task);
             deadlines.add(deadline);
             return deadline;
         }
-        Due due = new Due(task);
+        NettyTimer due = new NettyTimer(task);
         try {
-            due.entry = eventLoop.schedule(due, Math.max(0, nanos), TimeUnit.NANOSECONDS);
+            due.future = eventLoop.schedule(due, Math.max(0, nanos), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException ended) {
             due.cancelled = true;
         }
@@ -86,11 +86,11 @@ final class NetworkLoop implements Loop {
         return depth.get();
     }
 
-    private final class Deadline extends DeadlineWheel.Entry implements Timer {
+    private final class WheelTimer extends DeadlineWheel.Entry implements Timer {
         private final Runnable task;
-        private boolean over;
+        private boolean done;
 
-        private Deadline(long nanos, Runnable task) {
+        private WheelTimer(long nanos, Runnable task) {
             super(nanos);
             this.task = task;
         }
@@ -103,19 +103,19 @@ final class NetworkLoop implements Loop {
 
         @Override
         public void cancel() {
-            if (!over) {
-                over = true;
+            if (!done) {
+                done = true;
                 deadlines.remove(this);
             }
         }
     }
 
-    private final class Due implements Timer, Runnable {
+    private final class NettyTimer implements Timer, Runnable {
         private final Runnable task;
-        private @Nullable Future<?> entry;
+        private @Nullable Future<?> future;
         private volatile boolean cancelled;
 
-        private Due(Runnable task) {
+        private NettyTimer(Runnable task) {
             this.task = task;
         }
 
@@ -129,7 +129,7 @@ final class NetworkLoop implements Loop {
         @Override
         public void cancel() {
             cancelled = true;
-            Future<?> queued = entry;
+            Future<?> queued = future;
             if (queued != null) {
                 queued.cancel(false);
             }

@@ -52,7 +52,7 @@ public final class StreamMarshaller<T extends MessageLite> implements MethodDesc
 
     @Override
     public InputStream stream(T message) {
-        return new Encoded(message);
+        return new MessageStream(message);
     }
 
     @Override
@@ -77,19 +77,19 @@ public final class StreamMarshaller<T extends MessageLite> implements MethodDesc
     }
 
     /** The stream form of a message. gRPC drains it; only an in-process transport would call the read methods. */
-    private static final class Encoded extends InputStream implements Drainable, KnownLength {
+    private static final class MessageStream extends InputStream implements Drainable, KnownLength {
         private final MessageLite message;
-        private @Nullable ByteArrayInputStream left;
+        private @Nullable ByteArrayInputStream remaining;
 
-        Encoded(MessageLite message) {
+        MessageStream(MessageLite message) {
             this.message = message;
         }
 
         @Override
         public int drainTo(OutputStream target) throws IOException {
             int size = message.getSerializedSize();
-            if (left != null) {
-                return (int) left.transferTo(target);
+            if (remaining != null) {
+                return (int) remaining.transferTo(target);
             }
             if (size > BUFFER_BYTES) {
                 message.writeTo(target);
@@ -98,30 +98,30 @@ public final class StreamMarshaller<T extends MessageLite> implements MethodDesc
                 message.writeTo(CodedOutputStream.newInstance(buffer, 0, size));
                 target.write(buffer, 0, size);
             }
-            left = new ByteArrayInputStream(new byte[0]);
+            remaining = new ByteArrayInputStream(new byte[0]);
             return size;
         }
 
         @Override
         public int available() {
-            return left == null ? message.getSerializedSize() : left.available();
+            return remaining == null ? message.getSerializedSize() : remaining.available();
         }
 
         @Override
         public int read() {
-            return left().read();
+            return remaining().read();
         }
 
         @Override
         public int read(byte[] into, int offset, int length) {
-            return left().read(into, offset, length);
+            return remaining().read(into, offset, length);
         }
 
-        private ByteArrayInputStream left() {
-            if (left == null) {
-                left = new ByteArrayInputStream(message.toByteArray());
+        private ByteArrayInputStream remaining() {
+            if (remaining == null) {
+                remaining = new ByteArrayInputStream(message.toByteArray());
             }
-            return left;
+            return remaining;
         }
     }
 }

@@ -33,7 +33,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     private @Nullable EventLoops network;
 
     public SystemEnvironment(Disk disk) {
-        this(disk, machineClock());
+        this(disk, systemClock());
     }
 
     /** Creates an environment with a custom clock, for experiment mode. */
@@ -42,7 +42,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
         this.clock = clock;
     }
 
-    public static Clock machineClock() {
+    public static Clock systemClock() {
         return new SystemClock();
     }
 
@@ -58,7 +58,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     @Override
     public Loop newLoop(String name, int mailbox) {
-        ThreadLoop loop = new ThreadLoop(name, mailbox, endOn(name));
+        ThreadLoop loop = new ThreadLoop(name, mailbox, haltOnFailure(name));
         loops.add(loop);
         loop.start();
         return loop;
@@ -66,22 +66,22 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
 
     /** Returns the network event loops, which are also the core loops. The first call creates them. */
     public EventLoops network(int threads) {
-        EventLoops made = network;
-        if (made == null) {
-            made = new EventLoops("core", threads, endOn("a core loop"));
-            network = made;
+        EventLoops existing = network;
+        if (existing == null) {
+            existing = new EventLoops("core", threads, haltOnFailure("a core loop"));
+            network = existing;
         }
-        return made;
+        return existing;
     }
 
     @Override
-    public List<Loop> newCores(int count, int mailbox) {
+    public List<Loop> newCoreLoops(int count, int mailbox) {
         return network(count).loops(mailbox);
     }
 
     @Override
     public Worker newWorker(String name, int threads, int queue) {
-        Worker worker = new ThreadWorker(name, threads, queue, endOn(name));
+        Worker worker = new ThreadWorker(name, threads, queue, haltOnFailure(name));
         workers.add(worker);
         return worker;
     }
@@ -92,7 +92,7 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
-    public double processorLoad() {
+    public double cpuLoad() {
         return Math.max(
                 0,
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getCpuLoad());
@@ -109,9 +109,9 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
-    public void halt(int exitCode, String why) {
+    public void halt(int exitCode, String reason) {
         try {
-            log.error("Halting with exit code {}: {}", exitCode, why);
+            log.error("Halting with exit code {}: {}", exitCode, reason);
         } finally {
             Runtime.getRuntime().halt(exitCode);
         }
@@ -121,13 +121,13 @@ public final class SystemEnvironment implements Environment, AutoCloseable {
     public void close() {
         loops.forEach(ThreadLoop::stop);
         workers.forEach(Worker::close);
-        EventLoops made = network;
-        if (made != null) {
-            made.close();
+        EventLoops existing = network;
+        if (existing != null) {
+            existing.close();
         }
     }
 
-    private Consumer<Throwable> endOn(String name) {
+    private Consumer<Throwable> haltOnFailure(String name) {
         return bug -> {
             try {
                 log.error("Uncaught exception in {}", name, bug);

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 final class ThreadLoop implements Loop {
     private static final int BATCH = 256;
-    private static final int PURGE_AT = 1_024;
+    private static final int PURGE_THRESHOLD = 1_024;
 
     private final int capacity;
     private final Consumer<Throwable> onBug;
@@ -25,10 +25,10 @@ final class ThreadLoop implements Loop {
     private volatile boolean stopped;
 
     // Owned by the thread.
-    private final PriorityQueue<Due> timers =
-            new PriorityQueue<>(Comparator.<Due>comparingLong(due -> due.at).thenComparingLong(due -> due.order));
+    private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>(
+            Comparator.<ScheduledTask>comparingLong(due -> due.dueNanos).thenComparingLong(due -> due.order));
     private final long origin = System.nanoTime();
-    private long timersMade;
+    private long timerSequence;
     private int cancelled;
 
     ThreadLoop(String name, int capacity, Consumer<Throwable> onBug) {
@@ -66,12 +66,12 @@ final class ThreadLoop implements Loop {
     }
 
     @Override
-    public Timer after(long nanos, Runnable task) {
-        Due due = new Due(now() + Math.max(0, nanos), task);
+    public Timer schedule(long nanos, Runnable task) {
+        ScheduledTask due = new ScheduledTask(now() + Math.max(0, nanos), task);
         if (isCurrent()) {
-            schedule(due);
+            enqueueTimer(due);
         } else {
-            post(() -> schedule(due));
+            post(() -> enqueueTimer(due));
         }
         return due;
     }
@@ -115,8 +115,8 @@ final class ThreadLoop implements Loop {
     private int runTimers() {
         int ran = 0;
         while (ran < BATCH && !stopped) {
-            Due due = timers.peek();
-            if (due == null || due.at > now()) {
+            ScheduledTask due = timers.peek();
+            if (due == null || due.dueNanos > now()) {
                 break;
             }
             timers.poll();
@@ -134,18 +134,18 @@ final class ThreadLoop implements Loop {
     private void idle() {
         parked = true;
         if (mailbox.isEmpty() && !stopped) {
-            Due due = timers.peek();
+            ScheduledTask due = timers.peek();
             if (due == null) {
                 LockSupport.park(this);
             } else {
-                LockSupport.parkNanos(this, due.at - now());
+                LockSupport.parkNanos(this, due.dueNanos - now());
             }
         }
         parked = false;
     }
 
-    private void schedule(Due due) {
-        due.order = timersMade++;
+    private void enqueueTimer(ScheduledTask due) {
+        due.order = timerSequence++;
         due.queued = true;
         timers.add(due);
     }
@@ -154,15 +154,15 @@ final class ThreadLoop implements Loop {
         return System.nanoTime() - origin;
     }
 
-    private final class Due implements Timer {
-        private final long at;
+    private final class ScheduledTask implements Timer {
+        private final long dueNanos;
         private final Runnable task;
         private long order;
         private boolean queued;
         private boolean cancelled;
 
-        private Due(long at, Runnable task) {
-            this.at = at;
+        private ScheduledTask(long dueNanos, Runnable task) {
+            this.dueNanos = dueNanos;
             this.task = task;
         }
 
@@ -178,7 +178,7 @@ final class ThreadLoop implements Loop {
             }
             cancelled = true;
             ThreadLoop.this.cancelled++;
-            if (ThreadLoop.this.cancelled > PURGE_AT && ThreadLoop.this.cancelled > timers.size() / 2) {
+            if (ThreadLoop.this.cancelled > PURGE_THRESHOLD && ThreadLoop.this.cancelled > timers.size() / 2) {
                 timers.removeIf(due -> due.cancelled);
                 ThreadLoop.this.cancelled = 0;
             }

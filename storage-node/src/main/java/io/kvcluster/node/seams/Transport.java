@@ -43,7 +43,7 @@ public interface Transport<F> {
          * Closes the link. Both sides receive {@code closed}; the accepting side may not receive the reason.
          * Thread-safe.
          */
-        void close(String why);
+        void close(String reason);
 
         /**
          * Returns the remote address in the format of {@link #connect}. For an accepted link, the default port is
@@ -54,7 +54,7 @@ public interface Transport<F> {
         /**
          * Returns the remote address for use by third parties, which may be unable to resolve the dialled host name.
          */
-        default String presentAddress() {
+        default String resolvedAddress() {
             return remoteAddress();
         }
     }
@@ -69,6 +69,6 @@ public interface Transport<F> {
         void ready();
 
         /** The last callback. */
-        void closed(String why);
+        void closed(String reason);
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 /** Records disk failures across restarts. The third failure within an hour marks the store as permanently failed. */
 final class FailureRecord {
     static final String NAME = "failures";
-    static final int ALLOWED = 2;
+    static final int MAX_TOLERATED_FAILURES = 2;
     static final long WINDOW_MILLIS = 3_600_000;
     /** Process exit code after a disk failure: EX_IOERR from sysexits. */
     static final int EXIT_IO = 74;
@@ -42,7 +42,7 @@ final class FailureRecord {
             List<Long> recent = new ArrayList<>(atMillis);
             recent.removeIf(at -> nowMillis - at > WINDOW_MILLIS);
             recent.add(nowMillis);
-            return new Failures(recent, failed || recent.size() > ALLOWED, why);
+            return new Failures(recent, failed || recent.size() > MAX_TOLERATED_FAILURES, why);
         }
     }
 
@@ -50,7 +50,7 @@ final class FailureRecord {
         return SmallFile.read(disk, NAME, Failures.class).orElse(Failures.NONE);
     }
 
-    private static void note(Disk disk, long nowMillis, String why) throws IOException, StoreException {
+    private static void recordFailure(Disk disk, long nowMillis, String why) throws IOException, StoreException {
         SmallFile.write(disk, NAME, read(disk).with(nowMillis, why));
     }
 
@@ -61,10 +61,10 @@ final class FailureRecord {
         String why = (full ? "the log's disk is full: " : "the log's disk failed: ") + failed;
         try {
             if (durability instanceof Durability.Periodic) {
-                StoreFiles.noteUnforced(disk);
+                StoreFiles.markFsyncFailed(disk);
             }
             if (!full) {
-                note(disk, environment.clock().wallMillis(), why);
+                recordFailure(disk, environment.clock().wallMillis(), why);
             }
         } catch (IOException | StoreException alsoFailed) {
             why += "; failed to record the failure: " + alsoFailed;

@@ -26,7 +26,7 @@ final class IndexFiles {
         }
     }
 
-    static boolean fits(Disk disk, IndexMark mark) throws IOException {
+    static boolean matches(Disk disk, IndexMark mark) throws IOException {
         if (!disk.exists(mark.file())) {
             return false;
         }
@@ -59,7 +59,7 @@ final class IndexFiles {
     }
 
     /** Deletes every file in the index directory that the marks do not list. */
-    static void removeAllBut(Disk disk, List<IndexMark> marks) throws IOException {
+    static void removeAllExcept(Disk disk, List<IndexMark> marks) throws IOException {
         Set<String> kept = Set.copyOf(marks.stream().map(IndexMark::file).toList());
         disk.makeDirectory(PartitionRuns.DIRECTORY);
         disk.syncDirectory("");

@@ -13,7 +13,7 @@ import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.RecoveredLog.Damage;
-import io.kvcluster.node.storage.log.Sealed;
+import io.kvcluster.node.storage.log.SealedSegment;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 final class IndexRecovery {
     private static final Logger log = LoggerFactory.getLogger(IndexRecovery.class);
-    private static final long OPEN_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long OPEN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long NANOS_PER_BYTE = 20;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -51,19 +51,19 @@ final class IndexRecovery {
     /**
      * Dependencies of the recovery.
      *
-     * @param owner the log loop
+     * @param logLoop the log loop
      */
-    record Ties(
+    record Dependencies(
             StoreConfig config,
             Environment environment,
             IndexFactory factory,
             Log log,
-            Loop owner,
-            Suspects suspects,
+            Loop logLoop,
+            SuspectPartitions suspects,
             StoreListener listener,
             String namePrefix) {}
 
-    private final Ties ties;
+    private final Dependencies deps;
     private final Disk disk;
     private final Clock clock;
     private final Worker opener;
@@ -73,21 +73,21 @@ final class IndexRecovery {
     private final Set<Shard> waiting = new LinkedHashSet<>();
     private final Map<Integer, Boolean> opening = new HashMap<>();
     private boolean rebuilding;
-    private int filesMade;
+    private int filesCreated;
     private long rebuilds;
-    private long beganAt;
+    private long startedAtNanos;
     private long partitionsDone;
-    private long partitionsWanted;
+    private long partitionsTotal;
 
     /** Time of the last progress report. Written by several threads; a race only duplicates a report. */
     private volatile long progressAt;
 
-    IndexRecovery(Ties ties, int shards) {
-        this.ties = ties;
-        this.disk = ties.environment.disk();
-        this.clock = ties.environment.clock();
-        this.opener = ties.environment.newWorker("index-open", shards, shards);
-        this.worker = ties.environment.newWorker("index-rebuild", 1, 2 * shards + 2);
+    IndexRecovery(Dependencies deps, int shards) {
+        this.deps = deps;
+        this.disk = deps.environment.disk();
+        this.clock = deps.environment.clock();
+        this.opener = deps.environment.newWorker("index-open", shards, shards);
+        this.worker = deps.environment.newWorker("index-rebuild", 1, 2 * shards + 2);
     }
 
     /**
@@ -111,7 +111,7 @@ final class IndexRecovery {
      */
     List<IndexMark> seal(List<Optional<IndexMark>> closed) throws IOException {
         List<IndexMark> sealed = new ArrayList<>();
-        if (ties.factory.outlivesTheProcess() && closed.stream().allMatch(Optional::isPresent)) {
+        if (deps.factory.isPersistent() && closed.stream().allMatch(Optional::isPresent)) {
             for (Optional<IndexMark> mark : closed) {
                 sealed.add(IndexFiles.seal(disk, mark.orElseThrow()));
             }
@@ -126,29 +126,29 @@ final class IndexRecovery {
         opening.put(shard.number(), true);
         boolean accepted = opener.offer(() -> openNow(shard, mark));
         Invariant.check(accepted, "the index-open worker must accept one task per shard");
-        ties.owner.after(
-                OPEN_LIMIT_NANOS + NANOS_PER_BYTE * mark.length(),
-                () -> opened(shard, mark, () -> {
+        deps.logLoop.schedule(
+                OPEN_TIMEOUT_NANOS + NANOS_PER_BYTE * mark.length(),
+                () -> onOpenFinished(shard, mark, () -> {
                     throw new IllegalStateException("timed out opening the index file");
                 }));
     }
 
     private void openNow(Shard shard, IndexMark mark) {
         try {
-            if (!IndexFiles.fits(disk, mark)) {
+            if (!IndexFiles.matches(disk, mark)) {
                 throw new IOException(mark.file() + " is missing or has changed since it was closed");
             }
-            Index index = ties.factory.open(mark.file(), shard.partitions());
-            ties.owner.post(() -> opened(shard, mark, () -> index));
+            Index index = deps.factory.open(mark.file(), shard.partitions());
+            deps.logLoop.post(() -> onOpenFinished(shard, mark, () -> index));
         } catch (IOException | RuntimeException broken) {
-            ties.owner.post(() -> opened(shard, mark, () -> {
+            deps.logLoop.post(() -> onOpenFinished(shard, mark, () -> {
                 throw new IllegalStateException(broken);
             }));
         }
     }
 
     /** Handles the opened index or the timeout, whichever arrives first. */
-    private void opened(Shard shard, IndexMark mark, Supplier<Index> result) {
+    private void onOpenFinished(Shard shard, IndexMark mark, Supplier<Index> result) {
         if (opening.remove(shard.number()) == null) {
             return;
         }
@@ -160,7 +160,7 @@ final class IndexRecovery {
             waiting.add(shard);
         }
         if (opening.isEmpty()) {
-            next();
+            startNextRebuild();
         }
     }
 
@@ -169,7 +169,7 @@ final class IndexRecovery {
     /** Schedules a rebuild for the shards, which must have no appends in flight. Call on the log loop. */
     void rebuild(List<Shard> shards) {
         waiting.addAll(shards);
-        next();
+        startNextRebuild();
     }
 
     /**
@@ -180,11 +180,11 @@ final class IndexRecovery {
         return rebuilds;
     }
 
-    boolean busy() {
+    boolean isBusy() {
         return rebuilding || !waiting.isEmpty() || !opening.isEmpty();
     }
 
-    private void next() {
+    private void startNextRebuild() {
         if (rebuilding || waiting.isEmpty() || !opening.isEmpty()) {
             return;
         }
@@ -192,11 +192,11 @@ final class IndexRecovery {
         rebuilds++;
         List<Shard> shards = List.copyOf(waiting);
         waiting.clear();
-        beganAt = clock.nanos();
+        startedAtNanos = clock.nanos();
         partitionsDone = 0;
-        partitionsWanted =
+        partitionsTotal =
                 shards.stream().mapToLong(shard -> shard.partitions().size()).sum();
-        Log.View view = ties.log.view();
+        Log.View view = deps.log.view();
         offer(() -> collect(shards, view));
     }
 
@@ -208,59 +208,60 @@ final class IndexRecovery {
     private void collect(List<Shard> shards, Log.View view) {
         Set<Integer> wanted = new LinkedHashSet<>();
         shards.forEach(shard -> wanted.addAll(shard.partitions()));
-        PartitionRuns runs = new PartitionRuns(disk, wanted::contains, ties.config.partitions());
+        PartitionRuns runs = new PartitionRuns(disk, wanted::contains, deps.config.partitions());
         List<Damage> damages = new ArrayList<>();
         try {
-            List<Sealed> segments = view.all();
+            List<SealedSegment> segments = view.all();
             for (int i = 0; i < segments.size(); i++) {
-                ties.log.visit(segments.get(i), runs).ifPresent(damages::add);
-                progress(Phase.READING_SEGMENTS, i + 1, segments.size(), clock.nanos() - beganAt);
+                deps.log.visit(segments.get(i), runs).ifPresent(damages::add);
+                reportProgress(Phase.READING_SEGMENTS, i + 1, segments.size(), clock.nanos() - startedAtNanos);
             }
-            ties.owner.post(() -> ties.suspects.add(damages, () -> fill(shards, runs)));
+            deps.logLoop.post(() -> deps.suspects.add(damages, () -> loadShards(shards, runs)));
         } catch (IOException failed) {
             log.error("Failed to read the log for an index rebuild; retrying", failed);
             runs.abandon();
-            ties.owner.post(() -> ties.owner.after(RETRY_NANOS, () -> {
+            deps.logLoop.post(() -> deps.logLoop.schedule(RETRY_NANOS, () -> {
                 rebuilding = false;
                 rebuild(shards);
             }));
         }
     }
 
-    private void progress(Phase phase, long done, long total, long nanos) {
+    private void reportProgress(Phase phase, long done, long total, long nanos) {
         long now = clock.nanos();
         if (now - progressAt >= PROGRESS_NANOS) {
             progressAt = now;
-            ties.listener.progress(RecoveryProgress.of(phase, done, total, nanos));
+            deps.listener.progress(RecoveryProgress.of(phase, done, total, nanos));
         }
     }
 
-    private void fill(List<Shard> shards, PartitionRuns runs) {
-        log.info("Rebuilding the index of {} partitions from {} records", partitionsWanted, runs.items());
+    private void loadShards(List<Shard> shards, PartitionRuns runs) {
+        log.info("Rebuilding the index of {} partitions from {} records", partitionsTotal, runs.items());
         Set<Shard> filling = new LinkedHashSet<>(shards);
         for (Shard shard : shards) {
-            String file =
-                    PartitionRuns.DIRECTORY + "/" + ties.namePrefix + "-" + shard.number() + "-" + filesMade++ + ".db";
+            String file = PartitionRuns.DIRECTORY + "/" + deps.namePrefix + "-" + shard.number() + "-" + filesCreated++
+                    + ".db";
             ArrayDeque<Integer> partitions = new ArrayDeque<>(shard.partitions());
             shard.loop().post(() -> {
-                shard.index().begin(file, () -> ties.factory.create(file));
-                ties.owner.post(() -> fillNext(shard, partitions, runs, filling));
+                shard.index().createEmpty(file, () -> deps.factory.create(file));
+                deps.logLoop.post(() -> loadNextPartition(shard, partitions, runs, filling));
             });
         }
     }
 
-    private void fillNext(Shard shard, ArrayDeque<Integer> partitions, PartitionRuns runs, Set<Shard> filling) {
+    private void loadNextPartition(
+            Shard shard, ArrayDeque<Integer> partitions, PartitionRuns runs, Set<Shard> filling) {
         Integer partition = partitions.poll();
         if (partition != null) {
-            offer(() -> load(shard, partition, runs, () -> fillNext(shard, partitions, runs, filling)));
+            offer(() -> load(shard, partition, runs, () -> loadNextPartition(shard, partitions, runs, filling)));
             return;
         }
         filling.remove(shard);
         if (filling.isEmpty()) {
-            double seconds = (clock.nanos() - beganAt) / 1e9;
+            double seconds = (clock.nanos() - startedAtNanos) / 1e9;
             log.info("Index rebuilt in {} s ({} records)", String.format(Locale.ROOT, "%.2f", seconds), runs.items());
             rebuilding = false;
-            next();
+            startNextRebuild();
         }
     }
 
@@ -272,13 +273,13 @@ final class IndexRecovery {
                             .load(
                                     partition,
                                     run,
-                                    () -> ties.owner.post(() -> {
+                                    () -> deps.logLoop.post(() -> {
                                         partitionsDone++;
-                                        progress(
-                                                Phase.FILLING_PARTITIONS,
+                                        reportProgress(
+                                                Phase.LOADING_PARTITIONS,
                                                 partitionsDone,
-                                                partitionsWanted,
-                                                clock.nanos() - beganAt);
+                                                partitionsTotal,
+                                                clock.nanos() - startedAtNanos);
                                         next.run();
                                     })));
         } catch (IOException failed) {
@@ -287,7 +288,7 @@ final class IndexRecovery {
                     partition,
                     failed);
             shard.loop().post(() -> shard.index().discard(new IllegalStateException(failed)));
-            ties.owner.post(next);
+            deps.logLoop.post(next);
         }
     }
 }

@@ -39,7 +39,7 @@ final class PartitionRuns implements EntryVisitor {
 
     private final Disk disk;
     private final IntPredicate wanted;
-    private final int share;
+    private final int runBudgetBytes;
     private final Map<Integer, Run> runs = new HashMap<>();
     private final Map<Integer, Long> droppedBefore = new HashMap<>();
     private long items;
@@ -51,7 +51,7 @@ final class PartitionRuns implements EntryVisitor {
     PartitionRuns(Disk disk, IntPredicate wanted, int partitions) {
         this.disk = disk;
         this.wanted = wanted;
-        this.share = (int) Math.max(FIRST_BYTES, BUDGET_BYTES / partitions);
+        this.runBudgetBytes = (int) Math.max(FIRST_BYTES, BUDGET_BYTES / partitions);
     }
 
     private static final class Run {
@@ -77,19 +77,19 @@ final class PartitionRuns implements EntryVisitor {
         byte[] key = record.key();
         byte[] meta = record.meta();
         Location at = record.at();
-        ByteBuffer into = room(record.partition(), ITEM_FIXED + key.length + meta.length);
+        ByteBuffer into = bufferWithSpace(record.partition(), ITEM_FIXED + key.length + meta.length);
         into.putLong(record.lsn()).putInt(at.segment()).putInt(at.offset()).putInt(at.length());
         into.putShort((short) key.length).putInt(meta.length).put(key).put(meta);
         items++;
     }
 
-    private ByteBuffer room(int partition, int bytes) throws IOException {
+    private ByteBuffer bufferWithSpace(int partition, int bytes) throws IOException {
         Run run = runs.computeIfAbsent(partition, absent -> new Run());
         if (run.buffer.remaining() < bytes) {
-            if (run.buffer.position() + bytes > share) {
+            if (run.buffer.position() + bytes > runBudgetBytes) {
                 spill(partition, run);
             }
-            int needed = Math.max(run.buffer.position() + bytes, Math.min(share, run.buffer.capacity() * 2));
+            int needed = Math.max(run.buffer.position() + bytes, Math.min(runBudgetBytes, run.buffer.capacity() * 2));
             if (needed > run.buffer.capacity()) {
                 run.buffer = ByteBuffer.allocate(needed).put(run.buffer.flip());
             }
@@ -213,14 +213,14 @@ final class PartitionRuns implements EntryVisitor {
                 int at = starts[next];
                 boolean newest = next == 0 || compareKeys(starts[next - 1], at) != 0;
                 if (newest && view.getLong(at) >= droppedBefore) {
-                    give(at, sink);
+                    emit(at, sink);
                     fed++;
                 }
             }
             return next < starts.length;
         }
 
-        private void give(int at, Sink sink) {
+        private void emit(int at, Sink sink) {
             int key = at + ITEM_FIXED;
             int meta = key + keyBytes(view, at);
             Location location = new Location(view.getInt(at + 8), view.getInt(at + 12), view.getInt(at + 16));

@@ -21,7 +21,7 @@ final class RecordCache {
     private static final int SLABS = 8;
     private static final int MAX_SLAB_BYTES = 512 << 10;
     /** Header of each record: log location (8 bytes), length (4), used flag (1). */
-    private static final int HEAD_BYTES = 13;
+    private static final int HEADER_BYTES = 13;
 
     private static final int LENGTH_AT = 8;
     private static final int USED_AT = 12;
@@ -29,7 +29,7 @@ final class RecordCache {
     private final int slabBytes;
     private final byte[] @Nullable [] slabs;
     private final int[] ends;
-    private final PlaceTable places = new PlaceTable();
+    private final LocationTable positions = new LocationTable();
     private int current;
     private long bytes;
 
@@ -40,7 +40,7 @@ final class RecordCache {
      */
     RecordCache(long maxBytes) {
         int wanted = (int) Math.min(MAX_SLAB_BYTES, maxBytes / SLABS);
-        this.slabBytes = wanted > HEAD_BYTES ? wanted : 0;
+        this.slabBytes = wanted > HEADER_BYTES ? wanted : 0;
         int count = slabBytes == 0 ? 0 : Math.toIntExact(maxBytes / slabBytes);
         this.slabs = new byte[count][];
         this.ends = new int[count];
@@ -48,15 +48,15 @@ final class RecordCache {
 
     /** Returns a copy of the record, or null if it is not cached. */
     byte @Nullable [] getIfPresent(Location at) {
-        long position = places.get(key(at));
-        if (position == PlaceTable.ABSENT) {
+        long position = positions.get(key(at));
+        if (position == LocationTable.ABSENT) {
             return null;
         }
         byte[] slab = slab((int) (position / slabBytes));
         int start = (int) (position % slabBytes);
         slab[start + USED_AT] = 1;
         byte[] record = new byte[length(slab, start)];
-        System.arraycopy(slab, start + HEAD_BYTES, record, 0, record.length);
+        System.arraycopy(slab, start + HEADER_BYTES, record, 0, record.length);
         return record;
     }
 
@@ -81,56 +81,56 @@ final class RecordCache {
 
     private void put(Location at, byte[] record, boolean used) {
         drop(at);
-        int needed = HEAD_BYTES + record.length;
+        int needed = HEADER_BYTES + record.length;
         if (needed > slabBytes) {
             return;
         }
         if (ends[current] + needed > slabBytes) {
             current = (current + 1) % slabs.length;
-            makeRoom(current, needed);
+            recycleSlab(current, needed);
         }
         byte[] slab = slab(current);
         int start = ends[current];
         LONG.set(slab, start, key(at));
         INT.set(slab, start + LENGTH_AT, record.length);
         slab[start + USED_AT] = (byte) (used ? 1 : 0);
-        System.arraycopy(record, 0, slab, start + HEAD_BYTES, record.length);
+        System.arraycopy(record, 0, slab, start + HEADER_BYTES, record.length);
         ends[current] += needed;
         bytes += needed;
-        places.put(key(at), (long) current * slabBytes + start);
+        positions.put(key(at), (long) current * slabBytes + start);
     }
 
     /** Removes the record. Returns true if it was cached and its used flag was set. */
     private boolean drop(Location at) {
-        long position = places.remove(key(at));
-        if (position == PlaceTable.ABSENT) {
+        long position = positions.remove(key(at));
+        if (position == LocationTable.ABSENT) {
             return false;
         }
         byte[] slab = slab((int) (position / slabBytes));
         int start = (int) (position % slabBytes);
-        bytes -= HEAD_BYTES + length(slab, start);
+        bytes -= HEADER_BYTES + length(slab, start);
         return slab[start + USED_AT] != 0;
     }
 
     /** Evicts records from the slab and moves the remaining ones to its start. */
-    private void makeRoom(int number, int needed) {
+    private void recycleSlab(int number, int needed) {
         byte[] slab = slab(number);
         long base = (long) number * slabBytes;
         int mayKeep = Math.min(slabBytes / 2, slabBytes - needed);
         int kept = 0;
         for (int start = 0, length; start < ends[number]; start += length) {
-            length = HEAD_BYTES + length(slab, start);
+            length = HEADER_BYTES + length(slab, start);
             long key = (long) LONG.get(slab, start);
-            if (places.get(key) != base + start) {
+            if (positions.get(key) != base + start) {
                 continue;
             }
             if (slab[start + USED_AT] != 0 && kept + length <= mayKeep) {
                 slab[start + USED_AT] = 0;
                 System.arraycopy(slab, start, slab, kept, length);
-                places.put(key, base + kept);
+                positions.put(key, base + kept);
                 kept += length;
             } else {
-                places.remove(key);
+                positions.remove(key);
                 bytes -= length;
             }
         }

@@ -11,41 +11,41 @@ import java.nio.ByteBuffer;
 
 /** Payload of a {@link RecordType#RECORD}: u16 key length, u32 metadata length, key, metadata, the record's bytes. */
 final class RecordPayload {
-    static final int FIXED = 6;
+    static final int PREFIX_BYTES = 6;
     private static final int META_LENGTH_AT = 2;
 
     private RecordPayload() {}
 
     private static int keyLength(StoredEntry entry) {
-        return entry.from().getShort(entry.payloadAt()) & 0xffff;
+        return entry.buffer().getShort(entry.payloadAt()) & 0xffff;
     }
 
     private static int metaLength(StoredEntry entry) {
-        return entry.from().getInt(entry.payloadAt() + META_LENGTH_AT);
+        return entry.buffer().getInt(entry.payloadAt() + META_LENGTH_AT);
     }
 
     /**
      * Returns false if the lengths in the payload are inconsistent, which indicates a newer or faulty writer. The other
      * methods require a well-formed payload.
      */
-    static boolean isWhole(StoredEntry entry) {
-        return entry.payloadBytes() >= FIXED && metaLength(entry) >= 0 && valueLength(entry) >= 0;
+    static boolean isWellFormed(StoredEntry entry) {
+        return entry.payloadBytes() >= PREFIX_BYTES && metaLength(entry) >= 0 && valueLength(entry) >= 0;
     }
 
     private static long valueLength(StoredEntry entry) {
-        return (long) entry.payloadBytes() - FIXED - keyLength(entry) - metaLength(entry);
+        return (long) entry.payloadBytes() - PREFIX_BYTES - keyLength(entry) - metaLength(entry);
     }
 
     static byte[] keyBytes(StoredEntry entry) {
-        Invariant.check(isWhole(entry), "a record's key and metadata must fit in its payload");
-        return bytes(entry, FIXED, keyLength(entry));
+        Invariant.check(isWellFormed(entry), "a record's key and metadata must fit in its payload");
+        return bytes(entry, PREFIX_BYTES, keyLength(entry));
     }
 
     static boolean hasKey(StoredEntry entry, Key key) {
         byte[] bytes = key.bytes();
-        int from = entry.payloadAt() + FIXED;
+        int from = entry.payloadAt() + PREFIX_BYTES;
         return keyLength(entry) == bytes.length
-                && entry.from().slice(from, bytes.length).equals(ByteBuffer.wrap(bytes));
+                && entry.buffer().slice(from, bytes.length).equals(ByteBuffer.wrap(bytes));
     }
 
     static Key key(StoredEntry entry) {
@@ -53,17 +53,17 @@ final class RecordPayload {
     }
 
     static byte[] meta(StoredEntry entry) {
-        return bytes(entry, FIXED + keyLength(entry), metaLength(entry));
+        return bytes(entry, PREFIX_BYTES + keyLength(entry), metaLength(entry));
     }
 
     static byte[] record(StoredEntry entry) {
-        int before = FIXED + keyLength(entry) + metaLength(entry);
+        int before = PREFIX_BYTES + keyLength(entry) + metaLength(entry);
         return bytes(entry, before, entry.payloadBytes() - before);
     }
 
     private static byte[] bytes(StoredEntry entry, int from, int length) {
         byte[] bytes = new byte[length];
-        entry.from().get(entry.payloadAt() + from, bytes);
+        entry.buffer().get(entry.payloadAt() + from, bytes);
         return bytes;
     }
 
@@ -82,7 +82,7 @@ final class RecordPayload {
                 byte[] record,
                 long hlc,
                 SpacePriority priority,
-                End end) {
+                Callback end) {
             super(RecordType.RECORD, owner, partition, hlc, end);
             this.key = key;
             this.meta = meta;
@@ -92,7 +92,7 @@ final class RecordPayload {
 
         @Override
         protected int payloadBytes() {
-            return FIXED + key.length + meta.length + record.length;
+            return PREFIX_BYTES + key.length + meta.length + record.length;
         }
 
         @Override
@@ -106,7 +106,7 @@ final class RecordPayload {
 
         /** The record of a fenced or Raft-owned key must be synced before it is acknowledged. */
         @Override
-        protected boolean isForced() {
+        protected boolean requiresFsync() {
             return RecordCodec.hasOwner(meta);
         }
 

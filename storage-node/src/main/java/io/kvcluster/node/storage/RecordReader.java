@@ -2,7 +2,7 @@ package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.LogReader;
 import io.kvcluster.node.storage.log.StoredEntry;
@@ -27,7 +27,7 @@ final class RecordReader {
     }
 
     /** Reads the record and also verifies that its LSN and metadata match the index row. */
-    ReadResult verify(int partition, Row row) {
+    ReadResult verify(int partition, IndexRow row) {
         return switch (log.read(row.at())) {
             case StoredEntry entry -> {
                 ReadResult found = record(entry, partition, row.key());
@@ -44,7 +44,7 @@ final class RecordReader {
         if (entry.type() != RecordType.RECORD || entry.partition() != partition) {
             return corrupt(entry.at(), "the entry has an unexpected type or partition");
         }
-        if (!RecordPayload.isWhole(entry)) {
+        if (!RecordPayload.isWellFormed(entry)) {
             return corrupt(entry.at(), "its key and metadata lengths exceed the payload");
         }
         if (!RecordPayload.hasKey(entry, key)) {

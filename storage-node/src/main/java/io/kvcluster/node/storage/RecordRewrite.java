@@ -1,8 +1,8 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.Survivors.Candidate;
-import io.kvcluster.node.storage.log.Copies;
+import io.kvcluster.node.storage.RetentionRule.Candidate;
+import io.kvcluster.node.storage.log.Relocation;
 import io.kvcluster.node.storage.log.SegmentRewrite;
 import io.kvcluster.node.storage.log.SegmentSummary;
 import io.kvcluster.node.storage.log.StoredEntry;
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Compacts the records of one segment. The shards decide which records are live, and {@link HidingRule} decides which
+ * Compacts the records of one segment. The shards decide which records are live, and {@link ShadowRetentionRule} decides which
  * of the others to retain.
  */
 final class RecordRewrite implements SegmentRewrite {
@@ -22,16 +22,16 @@ final class RecordRewrite implements SegmentRewrite {
     private final Loop logLoop;
     private final IndexRecovery indexes;
     private final long rebuildsBefore;
-    private final Survivors.Factory rule;
+    private final RetentionRule.Factory rule;
     /** Records whose keys are in no index. */
-    private final Unknown unknown = new Unknown();
+    private final UnindexedRecords unindexed = new UnindexedRecords();
 
     private final List<Drop> drops = new ArrayList<>();
 
     /** A partition drop, with its original LSN and its offset in the segment. */
     private record Drop(int partition, long lsn, int offset) {}
 
-    RecordRewrite(Shard[] shards, Loop logLoop, IndexRecovery indexes, Survivors.Factory rule) {
+    RecordRewrite(Shard[] shards, Loop logLoop, IndexRecovery indexes, RetentionRule.Factory rule) {
         this.shards = shards;
         this.logLoop = logLoop;
         this.indexes = indexes;
@@ -40,7 +40,7 @@ final class RecordRewrite implements SegmentRewrite {
     }
 
     @Override
-    public void rewrite(List<StoredEntry> entries, Copies copies) {
+    public void rewrite(List<StoredEntry> entries, Relocation relocation) {
         Map<Integer, List<StoredEntry>> byShard = new TreeMap<>();
         for (StoredEntry entry : entries) {
             if (entry.type() == RecordType.PARTITION_DROPPED) {
@@ -52,43 +52,43 @@ final class RecordRewrite implements SegmentRewrite {
         }
         byShard.forEach((number, some) -> {
             Shard shard = shards[number];
-            copies.begun();
+            relocation.beginSubtask();
             shard.loop()
                     .post(() -> ShardRewrite.run(
                             shard,
                             some,
                             (absent, result) -> logLoop.post(() -> {
                                 absent.forEach(this::add);
-                                copies.ended(result);
+                                relocation.completeSubtask(result);
                             })));
         });
     }
 
     private void add(StoredEntry record) {
         long hash = SegmentSummary.hash(record.partition(), RecordPayload.keyBytes(record));
-        unknown.add(hash, record.partition(), record.lsn(), record.at().offset());
+        unindexed.add(hash, record.partition(), record.lsn(), record.at().offset());
     }
 
     @Override
-    public boolean isUndecided() {
-        return unknown.size > 0 || !drops.isEmpty();
+    public boolean hasRetentionCandidates() {
+        return unindexed.size > 0 || !drops.isEmpty();
     }
 
     @Override
-    public List<Integer> survivors(List<SegmentSummary> others) {
-        Survivors survivors = rule.of(others);
+    public List<Integer> offsetsToRetain(List<SegmentSummary> others) {
+        RetentionRule retention = rule.of(others);
         List<Integer> offsets = new ArrayList<>();
         Map<Integer, Long> lastDrops = new HashMap<>();
         for (Drop drop : drops) {
             lastDrops.merge(drop.partition, drop.lsn, Math::max);
-            if (survivors.needsDrop(drop.partition, drop.lsn)) {
+            if (retention.mustRetainDrop(drop.partition, drop.lsn)) {
                 offsets.add(drop.offset);
             }
         }
-        for (int i = 0; i < unknown.size; i++) {
-            Candidate each = unknown.get(i);
-            if (survivors.needs(each, lastDrops.getOrDefault(each.partition(), 0L))) {
-                offsets.add(unknown.offset(i));
+        for (int i = 0; i < unindexed.size; i++) {
+            Candidate each = unindexed.get(i);
+            if (retention.mustRetain(each, lastDrops.getOrDefault(each.partition(), 0L))) {
+                offsets.add(unindexed.offset(i));
             }
         }
         return offsets;
@@ -97,11 +97,11 @@ final class RecordRewrite implements SegmentRewrite {
     /** An index that was rebuilt during the round may again reference records that were treated as dead. */
     @Override
     public boolean isOutdated() {
-        return indexes.busy() || indexes.rebuilds() != rebuildsBefore;
+        return indexes.isBusy() || indexes.rebuilds() != rebuildsBefore;
     }
 
     /** A list of key hash, partition, LSN and offset, packed into 24 bytes per record. */
-    private static final class Unknown {
+    private static final class UnindexedRecords {
         private static final int WORDS = 3;
         private long[] words = new long[WORDS * 64];
         private int size;

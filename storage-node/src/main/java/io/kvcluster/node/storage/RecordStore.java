@@ -3,7 +3,7 @@ package io.kvcluster.node.storage;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.List;
@@ -28,7 +28,7 @@ public interface RecordStore {
      * Reports that {@link #lookup} or {@link #scan} returned impossible data. The index is discarded and rebuilt from
      * the log, and the partition is unavailable until then.
      */
-    void indexDamaged(int partition, RuntimeException how);
+    void reportIndexDamage(int partition, RuntimeException cause);
 
     /** Reads a record from the cache, completing immediately, or from the log, verifying its checksum. */
     void read(int partition, Key key, Location at, Consumer<ReadResult> done);
@@ -60,7 +60,7 @@ public interface RecordStore {
      * Records that this store has discarded a version that its actor timestamped and other stores may hold. The next
      * start uses a new incarnation, even after a graceful shutdown (ADR 18). Callable on any loop.
      */
-    void forgetsStamps();
+    void markWritesDiscarded();
 
     /** Durably removes all records that were appended to the partition before this call. */
     void dropPartition(int partition, Consumer<AppendResult> done);
@@ -73,7 +73,7 @@ public interface RecordStore {
      *
      * @return false, without effect, if the record was replaced or relocated, or the partition is unavailable
      */
-    boolean forget(int partition, Key key, Location at);
+    boolean removeFromIndex(int partition, Key key, Location at);
 
     /**
      * Returns the durable watermark: the HLC timestamp up to which all replicas of the partition have been repaired
@@ -92,7 +92,7 @@ public interface RecordStore {
      * Returns the {@code copyEpoch} of the last move for which this store started to copy the partition, or 0.
      * Thread-safe.
      */
-    long copyBegun(int partition);
+    long lastCopyEpoch(int partition);
 
     /**
      * Durably records that the partition was emptied and is being copied for the move, then runs {@code durable} on
@@ -109,7 +109,7 @@ public interface RecordStore {
     Scan scan(int partition, Optional<Key> after, int limit);
 
     /** Returns the number of indexed keys, including tombstones, or 0 while the partition is unavailable. */
-    long keys(int partition);
+    long keyCount(int partition);
 
     /**
      * Returns true if the partition may have lost records whose keys are unknown.
@@ -117,21 +117,21 @@ public interface RecordStore {
      * <p><b>Must</b>: a suspect partition still accepts, merges and acknowledges writes. It responds to reads, digests,
      * version queries and copy requests with CANNOT_SAY, even if {@link #lookup} finds a record.
      */
-    boolean suspect(int partition);
+    boolean isSuspect(int partition);
 
     /**
      * The partition is suspect, and data that was synced to disk may be missing too. False if the only cause is a power loss under Periodic
      * durability: Raft entries and the records of keys that a Raft group owns are always synced.
      */
-    default boolean damaged(int partition) {
-        return suspect(partition);
+    default boolean isDamaged(int partition) {
+        return isSuspect(partition);
     }
 
     /** Marks the partition as suspect, then runs {@code durable} on {@code caller}. */
-    void distrust(int partition, Loop caller, Runnable durable);
+    void markSuspect(int partition, Loop caller, Runnable durable);
 
     /** Clears the suspect state after repair with enough replicas, then runs {@code durable} on {@code caller}. */
-    void clearSuspicion(int partition, Loop caller, Runnable durable);
+    void clearSuspect(int partition, Loop caller, Runnable durable);
 
     /**
      * Durably ensures that {@link #hlcFloor} is at least {@code upTo} after any restart, then runs {@code durable} on
@@ -153,7 +153,7 @@ public interface RecordStore {
         record Absent() implements Lookup {}
 
         /** The partition's index is being rebuilt. */
-        record CannotSay(String why) implements Lookup {}
+        record Unavailable(String why) implements Lookup {}
     }
 
     /** The result of a read. */
@@ -180,12 +180,12 @@ public interface RecordStore {
     /** The result of a scan. */
     sealed interface Scan {
         /** A page of rows. {@code last} is true if no key follows. */
-        record Page(List<Row> rows, boolean last) implements Scan {
+        record Page(List<IndexRow> rows, boolean last) implements Scan {
             public Page {
                 rows = List.copyOf(rows);
             }
         }
 
-        record CannotSay(String why) implements Scan {}
+        record Unavailable(String why) implements Scan {}
     }
 }

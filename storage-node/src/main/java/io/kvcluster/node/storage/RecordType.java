@@ -43,7 +43,7 @@ enum RecordType implements EntryType {
     }
 
     @Override
-    public boolean refusable() {
+    public boolean isRejectable() {
         return true;
     }
 }

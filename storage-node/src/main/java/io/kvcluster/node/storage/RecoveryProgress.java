@@ -12,7 +12,7 @@ import java.util.Locale;
 public record RecoveryProgress(Phase phase, long done, long total, double secondsLeft) {
     public enum Phase {
         READING_SEGMENTS,
-        FILLING_PARTITIONS
+        LOADING_PARTITIONS
     }
 
     /** @param nanos elapsed time */

@@ -1,7 +1,7 @@
 package io.kvcluster.node.storage;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,19 +26,19 @@ public interface Scrub {
     /** The result of scrubbing a slice. */
     sealed interface Result {
         /** Nothing was read because the index is being rebuilt or the read queue is full. Retry later. */
-        record CannotSay(String why) implements Result {}
+        record Unavailable(String why) implements Result {}
     }
 
     /**
      * A scrubbed slice.
      *
-     * @param whole the intact records, without those that were replaced during the scrub
+     * @param intact the intact records, without those that were replaced during the scrub
      * @param corrupt the keys whose records are corrupt
      * @param next the cursor for the next slice, or empty at the end of the partition
      */
-    record Slice(List<Row> whole, List<Key> corrupt, Optional<Key> next) implements Result {
+    record Slice(List<IndexRow> intact, List<Key> corrupt, Optional<Key> next) implements Result {
         public Slice {
-            whole = List.copyOf(whole);
+            intact = List.copyOf(intact);
             corrupt = List.copyOf(corrupt);
         }
     }

@@ -11,11 +11,11 @@ import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.ReadResult;
 import io.kvcluster.node.storage.RecordStore.Scan;
 import io.kvcluster.node.storage.index.IndexEntry;
-import io.kvcluster.node.storage.log.Copies;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.LogEntry;
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
+import io.kvcluster.node.storage.log.Relocation;
 import io.kvcluster.node.storage.log.SpacePriority;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -37,13 +37,13 @@ final class Shard {
     private static final long REBUILD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Dependencies that the store provides. */
-    record Ties(
+    record Dependencies(
             StoreConfig config,
             Disk disk,
             Log log,
             RecordReader reader,
             Worker readers,
-            Worker growth,
+            Worker indexWorker,
             Consumer<Shard> rebuild,
             StoreListener listener) {}
 
@@ -69,25 +69,25 @@ final class Shard {
 
     private final int number;
     private final Loop loop;
-    private final Ties ties;
+    private final Dependencies deps;
     private final Set<Integer> partitions = new TreeSet<>();
     private final ShardIndex index;
     private final ShardReads reads;
     private boolean closing;
-    private boolean callingLog;
-    private @Nullable Runnable whenQuiet;
+    private boolean wakeupScheduled;
+    private @Nullable Runnable onIdle;
     private int inFlight;
     private volatile Report report = Report.EMPTY;
 
-    Shard(int number, int shards, Loop loop, Ties ties) {
+    Shard(int number, int shards, Loop loop, Dependencies deps) {
         this.number = number;
         this.loop = loop;
-        this.ties = ties;
-        for (int partition = number; partition < ties.config.partitions(); partition += shards) {
+        this.deps = deps;
+        for (int partition = number; partition < deps.config.partitions(); partition += shards) {
             partitions.add(partition);
         }
-        this.index = new ShardIndex(this, ties, partitions);
-        this.reads = new ShardReads(loop, ties, ties.config.cacheBytes() / shards);
+        this.index = new ShardIndex(this, deps, partitions);
+        this.reads = new ShardReads(loop, deps, deps.config.cacheBytes() / shards);
     }
 
     int number() {
@@ -125,11 +125,11 @@ final class Shard {
     }
 
     void scrub(int partition, Optional<Key> after, int limit, Consumer<Scrub.Result> done) {
-        new ShardScrub(this, ties, partition, done).run(after, limit);
+        new ShardScrub(this, deps, partition, done).run(after, limit);
     }
 
-    long keys(int partition) {
-        return index.isAvailable(partition) ? index.accounts().keys(partition) : 0;
+    long keyCount(int partition) {
+        return index.isAvailable(partition) ? index.usage().keys(partition) : 0;
     }
 
     // --- appends ---
@@ -146,53 +146,53 @@ final class Shard {
             done.accept(new AppendResult.Refused(Refusal.TOO_LARGE));
             return;
         }
-        LogEntry.End end = new LogEntry.End() {
+        LogEntry.Callback callback = new LogEntry.Callback() {
             @Override
-            public void durable(Head head) {
-                applied(partition, key, new IndexEntry(head.lsn(), head.at(), meta), record);
+            public void onDurable(Header head) {
+                applyDurableRecord(partition, key, new IndexEntry(head.lsn(), head.at(), meta), record);
                 done.accept(new AppendResult.Durable(head.lsn()));
-                ended();
+                endOperation();
             }
 
             @Override
-            public void refused(LogEntry.Refusal why) {
+            public void onRefused(LogEntry.Refusal why) {
                 done.accept(new AppendResult.Refused(refusal(why)));
-                ended();
+                endOperation();
             }
         };
-        send(new RecordPayload.Entry(number, partition, key.bytes(), meta, record, hlc, priority, end), done);
+        submit(new RecordPayload.Entry(number, partition, key.bytes(), meta, record, hlc, priority, callback), done);
     }
 
-    boolean forget(int partition, Key key, Location at) {
-        return index.forget(partition, key, at);
+    boolean removeFromIndex(int partition, Key key, Location at) {
+        return index.removeIfAt(partition, key, at);
     }
 
     void dropPartition(int partition, Consumer<AppendResult> done) {
-        LogEntry.End end = new LogEntry.End() {
+        LogEntry.Callback callback = new LogEntry.Callback() {
             @Override
-            public void durable(Head head) {
+            public void onDurable(Header head) {
                 index.drop(partition, head.lsn(), () -> {
                     done.accept(new AppendResult.Durable(head.lsn()));
-                    ended();
+                    endOperation();
                 });
             }
 
             @Override
-            public void refused(LogEntry.Refusal why) {
+            public void onRefused(LogEntry.Refusal why) {
                 done.accept(new AppendResult.Refused(refusal(why)));
-                ended();
+                endOperation();
             }
         };
-        send(new PartitionDrop(number, partition, end), done);
+        submit(new PartitionDrop(number, partition, callback), done);
     }
 
-    private void send(LogEntry entry, Consumer<AppendResult> done) {
+    private void submit(LogEntry entry, Consumer<AppendResult> done) {
         Refusal refusal = refusal(entry);
         if (refusal != null) {
             done.accept(new AppendResult.Refused(refusal));
         } else {
             inFlight++;
-            callLog();
+            scheduleLogWakeup();
         }
     }
 
@@ -204,7 +204,7 @@ final class Shard {
         if (!index.isAvailable(entry.partition())) {
             return Refusal.RECOVERING;
         }
-        return ties.log.offer(entry).map(Shard::refusal).orElse(null);
+        return deps.log.enqueue(entry).map(Shard::refusal).orElse(null);
     }
 
     private static Refusal refusal(LogEntry.Refusal why) {
@@ -220,42 +220,42 @@ final class Shard {
      * Wakes the log writer after the tasks that are already queued on this loop, so that all appends of one event-loop
      * iteration share a commit batch and its fsync (ADR 20).
      */
-    private void callLog() {
-        if (!callingLog) {
-            callingLog = true;
+    private void scheduleLogWakeup() {
+        if (!wakeupScheduled) {
+            wakeupScheduled = true;
             loop.post(() -> {
-                callingLog = false;
-                ties.log.call();
+                wakeupScheduled = false;
+                deps.log.wakeWriter();
             });
         }
     }
 
-    private void applied(int partition, Key key, IndexEntry entry, byte[] record) {
+    private void applyDurableRecord(int partition, Key key, IndexEntry entry, byte[] record) {
         Location before = index.put(partition, key, entry);
-        reads.written(partition, before, entry.at(), record);
+        reads.onWritten(partition, before, entry.at(), record);
     }
 
     // --- compaction ---
 
     /** Like {@link #lookup}, but reports the key as unavailable while the store is closing. */
-    Lookup known(int partition, Key key) {
-        return closing ? new Lookup.CannotSay("the store is closing") : index.lookup(partition, key);
+    Lookup lookupUnlessClosing(int partition, Key key) {
+        return closing ? new Lookup.Unavailable("the store is closing") : index.lookup(partition, key);
     }
 
     /** Starts a relocation whose callbacks run on this loop. */
-    Copies copies(Consumer<Copies.Result> done) {
-        return ties.log.copies(number, done);
+    Relocation newRelocation(Consumer<Relocation.Result> done) {
+        return deps.log.newRelocation(number, done);
     }
 
-    /** Registers an operation in flight. Must be followed by one call of {@link #ended}. */
-    void begun() {
+    /** Registers an operation in flight. Must be followed by one call of {@link #endOperation}. */
+    void beginOperation() {
         inFlight++;
     }
 
     /** Points the index at the durable new location of a record, unless the record has been replaced. */
-    void switched(int partition, Key key, Location from, IndexEntry copy) {
-        if (index.move(partition, key, from, copy)) {
-            reads.moved(from, copy.at());
+    void applyRelocation(int partition, Key key, Location from, IndexEntry copy) {
+        if (index.relocate(partition, key, from, copy)) {
+            reads.onRelocated(from, copy.at());
         }
     }
 
@@ -263,30 +263,30 @@ final class Shard {
      * Reports a corrupt record found by compaction or a scrub, if it is still the key's current record. Returns true in
      * that case.
      */
-    boolean corrupt(int partition, Key key, Location at) {
-        boolean current = known(partition, key) instanceof Lookup.Found found
+    boolean reportIfCurrentRecordCorrupt(int partition, Key key, Location at) {
+        boolean current = lookupUnlessClosing(partition, key) instanceof Lookup.Found found
                 && found.at().equals(at);
         if (current) {
-            reads.corrupt(partition, key, at);
+            reads.reportCorrupt(partition, key, at);
         }
         return current;
     }
 
     /** Returns live bytes by segment, or empty if a partition is unavailable or the store is closing. */
     Optional<Map<Integer, Long>> liveBytes() {
-        boolean known = index.available() == partitions.size();
-        return known && !closing ? Optional.of(index.accounts().liveBytes()) : Optional.empty();
+        boolean known = index.availableCount() == partitions.size();
+        return known && !closing ? Optional.of(index.usage().liveBytes()) : Optional.empty();
     }
 
-    void ended() {
+    void endOperation() {
         inFlight--;
-        whenQuiet();
+        notifyIfIdle();
     }
 
-    private void whenQuiet() {
-        Runnable then = whenQuiet;
+    private void notifyIfIdle() {
+        Runnable then = onIdle;
         if (inFlight == 0 && then != null) {
-            whenQuiet = null;
+            onIdle = null;
             then.run();
         }
     }
@@ -295,39 +295,39 @@ final class Shard {
 
     /** Publishes a report now and then once a second. */
     void start() {
-        publish();
+        publishReport();
         if (!closing) {
-            loop.after(TimeUnit.SECONDS.toNanos(1), this::start);
+            loop.schedule(TimeUnit.SECONDS.toNanos(1), this::start);
         }
     }
 
-    void publish() {
+    void publishReport() {
         report = new Report(
-                index.available(),
-                index.accounts().keys(),
-                reads.corrupt(),
+                index.availableCount(),
+                index.usage().keys(),
+                reads.corruptCount(),
                 index.rebuilds(),
                 reads.hits(),
                 reads.misses(),
-                index.accounts().liveBytes());
+                index.usage().liveBytes());
     }
 
     /** Requests an index rebuild after a delay, so that a full disk is not retried in a tight loop. */
-    void hasNoIndex() {
-        loop.after(REBUILD_PAUSE_NANOS, () -> {
+    void scheduleIndexRebuild() {
+        loop.schedule(REBUILD_PAUSE_NANOS, () -> {
             if (!closing) {
-                whenQuiet = () -> ties.rebuild.accept(this);
-                whenQuiet();
+                onIdle = () -> deps.rebuild.accept(this);
+                notifyIfIdle();
             }
         });
     }
 
     /** Rejects new appends. The callback runs when no operation is in flight. */
-    void stop(Runnable quiet) {
+    void stop(Runnable callback) {
         closing = true;
         index.stop();
-        whenQuiet = quiet;
-        whenQuiet();
+        onIdle = callback;
+        notifyIfIdle();
     }
 
     Optional<IndexMark> close() {
@@ -336,7 +336,7 @@ final class Shard {
 
     /** Shadows all earlier records of the partition. */
     private static final class PartitionDrop extends LogEntry {
-        private PartitionDrop(int owner, int partition, End end) {
+        private PartitionDrop(int owner, int partition, Callback end) {
             super(RecordType.PARTITION_DROPPED, owner, partition, 0, end);
         }
 

@@ -7,7 +7,7 @@ import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.RecordStore.Scan;
 import io.kvcluster.node.storage.index.Index;
 import io.kvcluster.node.storage.index.IndexEntry;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Location;
 import java.io.IOException;
@@ -39,23 +39,23 @@ final class ShardIndex {
     }
 
     private final Shard shard;
-    private final Shard.Ties ties;
+    private final Shard.Dependencies deps;
     private final Set<Integer> partitions;
     /** Indexed by partition. */
     private final State[] states;
 
-    private final ShardAccounts accounts = new ShardAccounts();
+    private final ShardUsage usage = new ShardUsage();
     private @Nullable Index index;
     private String file = "";
     private boolean closing;
     private int puts;
     private long rebuilds;
 
-    ShardIndex(Shard shard, Shard.Ties ties, Set<Integer> partitions) {
+    ShardIndex(Shard shard, Shard.Dependencies deps, Set<Integer> partitions) {
         this.shard = shard;
-        this.ties = ties;
+        this.deps = deps;
         this.partitions = partitions;
-        this.states = new State[ties.config().partitions()];
+        this.states = new State[deps.config().partitions()];
         Arrays.fill(states, State.REBUILDING);
     }
 
@@ -67,16 +67,16 @@ final class ShardIndex {
         return state(partition) == State.AVAILABLE;
     }
 
-    int available() {
+    int availableCount() {
         return (int) partitions.stream().filter(this::isAvailable).count();
     }
 
-    static String notAvailable(int partition) {
+    static String unavailableReason(int partition) {
         return "the index of partition " + partition + " is being rebuilt";
     }
 
-    ShardAccounts accounts() {
-        return accounts;
+    ShardUsage usage() {
+        return usage;
     }
 
     long rebuilds() {
@@ -93,28 +93,28 @@ final class ShardIndex {
 
     Lookup lookup(int partition, Key key) {
         if (state(partition) != State.AVAILABLE) {
-            return new Lookup.CannotSay(notAvailable(partition));
+            return new Lookup.Unavailable(unavailableReason(partition));
         }
         try {
             IndexEntry entry = index().get(partition, key);
             return entry == null ? new Lookup.Absent() : new Lookup.Found(entry.meta(), entry.at(), entry.lsn());
-        } catch (RuntimeException broken) {
-            discard(broken);
-            return new Lookup.CannotSay(notAvailable(partition));
+        } catch (RuntimeException error) {
+            discard(error);
+            return new Lookup.Unavailable(unavailableReason(partition));
         }
     }
 
     Scan scan(int partition, Optional<Key> after, int limit) {
         if (state(partition) != State.AVAILABLE) {
-            return new Scan.CannotSay(notAvailable(partition));
+            return new Scan.Unavailable(unavailableReason(partition));
         }
         try {
-            List<Row> rows = index().page(partition, after, limit + 1);
+            List<IndexRow> rows = index().page(partition, after, limit + 1);
             boolean last = rows.size() <= limit;
             return new Scan.Page(last ? rows : rows.subList(0, limit), last);
-        } catch (RuntimeException broken) {
-            discard(broken);
-            return new Scan.CannotSay(notAvailable(partition));
+        } catch (RuntimeException error) {
+            discard(error);
+            return new Scan.Unavailable(unavailableReason(partition));
         }
     }
 
@@ -122,20 +122,19 @@ final class ShardIndex {
      * Indexes a durable record. Returns the key's previous location, or null if it had none or the index is being
      * rebuilt.
      */
-    @Nullable
-    Location put(int partition, Key key, IndexEntry entry) {
+    @Nullable Location put(int partition, Key key, IndexEntry entry) {
         if (state(partition) == State.REBUILDING) {
             return null;
         }
         try {
             Location before = index().put(partition, key, entry);
-            accounts.replaced(partition, before, entry.at());
+            usage.recordPut(partition, before, entry.at());
             if (++puts % PUTS_PER_GROWTH_CHECK == 0) {
-                index().growAhead(ties.growth()::offer);
+                index().preallocate(deps.indexWorker()::offer);
             }
             return before;
-        } catch (RuntimeException broken) {
-            discard(broken);
+        } catch (RuntimeException error) {
+            discard(error);
             return null;
         }
     }
@@ -144,7 +143,7 @@ final class ShardIndex {
      * Updates the location of a relocated record. Returns false, without effect, unless the index still points to
      * {@code from}.
      */
-    boolean move(int partition, Key key, Location from, IndexEntry copy) {
+    boolean relocate(int partition, Key key, Location from, IndexEntry copy) {
         if (state(partition) == State.REBUILDING) {
             return false;
         }
@@ -153,15 +152,15 @@ final class ShardIndex {
             if (now == null || !now.at().equals(from)) {
                 return false;
             }
-            accounts.replaced(partition, index().put(partition, key, copy), copy.at());
+            usage.recordPut(partition, index().put(partition, key, copy), copy.at());
             return true;
-        } catch (RuntimeException broken) {
-            discard(broken);
+        } catch (RuntimeException error) {
+            discard(error);
             return false;
         }
     }
 
-    boolean forget(int partition, Key key, Location at) {
+    boolean removeIfAt(int partition, Key key, Location at) {
         if (state(partition) != State.AVAILABLE) {
             return false;
         }
@@ -171,10 +170,10 @@ final class ShardIndex {
                 return false;
             }
             index().remove(partition, key);
-            accounts.removed(partition, entry.at());
+            usage.recordRemoval(partition, entry.at());
             return true;
-        } catch (RuntimeException broken) {
-            discard(broken);
+        } catch (RuntimeException error) {
+            discard(error);
             return false;
         }
     }
@@ -196,18 +195,18 @@ final class ShardIndex {
         Optional<Key> next = Optional.empty();
         if (state(partition) == State.DROPPING) {
             try {
-                List<Row> rows = index().page(partition, after, SLICE_KEYS);
-                for (Row row : rows) {
+                List<IndexRow> rows = index().page(partition, after, SLICE_KEYS);
+                for (IndexRow row : rows) {
                     if (row.lsn() < lsn) {
                         index().remove(partition, row.key());
-                        accounts.removed(partition, row.at());
+                        usage.recordRemoval(partition, row.at());
                     }
                 }
                 next = rows.size() < SLICE_KEYS
                         ? next
                         : Optional.of(rows.getLast().key());
-            } catch (RuntimeException broken) {
-                discard(broken);
+            } catch (RuntimeException error) {
+                discard(error);
             }
         }
         Optional<Key> cursor = next;
@@ -227,19 +226,19 @@ final class ShardIndex {
     void adopt(String name, Index opened, IndexMark mark) {
         index = opened;
         file = name;
-        accounts.restore(mark.partitions(), mark.liveBytes());
-        partitions.forEach(this::available);
+        usage.restore(mark.partitions(), mark.liveBytes());
+        partitions.forEach(this::markAvailable);
     }
 
     /** Creates an empty index for {@link #load} to fill. */
-    void begin(String name, Supplier<Index> create) {
+    void createEmpty(String name, Supplier<Index> create) {
         rebuilds++;
-        accounts.clear();
+        usage.clear();
         file = name;
         try {
             index = create.get();
-        } catch (RuntimeException broken) {
-            log.error("Failed to create the index of loop {}; retrying", shard.number(), broken);
+        } catch (RuntimeException error) {
+            log.error("Failed to create the index of loop {}; retrying", shard.number(), error);
             removeFile();
         }
     }
@@ -248,8 +247,8 @@ final class ShardIndex {
     void load(int partition, SortedRun run, Runnable done) {
         try {
             loadSlice(partition, run, index().load(partition), done);
-        } catch (RuntimeException broken) {
-            discard(broken);
+        } catch (RuntimeException error) {
+            discard(error);
             done.run();
         }
     }
@@ -262,35 +261,35 @@ final class ShardIndex {
         try {
             boolean more = run.feed(SLICE_KEYS, (key, entry) -> {
                 load.put(key, entry);
-                accounts.replaced(partition, null, entry.at());
+                usage.recordPut(partition, null, entry.at());
             });
             if (more) {
                 shard.loop().post(() -> loadSlice(partition, run, load, done));
                 return;
             }
             load.finish();
-            available(partition);
-        } catch (RuntimeException broken) {
-            discard(broken);
+            markAvailable(partition);
+        } catch (RuntimeException error) {
+            discard(error);
         }
         done.run();
     }
 
-    private void available(int partition) {
+    private void markAvailable(int partition) {
         states[partition] = State.AVAILABLE;
-        ties.listener().partitionAvailable(partition);
-        shard.publish();
+        deps.listener().partitionAvailable(partition);
+        shard.publishReport();
     }
 
-    void discard(RuntimeException broken) {
+    void discard(RuntimeException error) {
         Index discarded = index;
         if (discarded == null) {
             return;
         }
-        log.error("The index of loop {} failed; rebuilding it from the log", shard.number(), broken);
+        log.error("The index of loop {} failed; rebuilding it from the log", shard.number(), error);
         index = null;
         Arrays.fill(states, State.REBUILDING);
-        shard.publish();
+        shard.publishReport();
         try {
             discarded.abandon();
         } catch (RuntimeException unusable) {
@@ -302,17 +301,17 @@ final class ShardIndex {
     /** Deletes the file on the worker that also extends it, so that the deletion follows any pending growth. */
     private void removeFile() {
         String name = file;
-        boolean accepted = ties.growth().offer(() -> {
+        boolean accepted = deps.indexWorker().offer(() -> {
             try {
-                IndexFiles.remove(ties.disk(), name);
+                IndexFiles.remove(deps.disk(), name);
             } catch (IOException failed) {
                 log.warn(
                         "Failed to delete discarded index file {}; it will be deleted at the next start", name, failed);
             }
-            shard.loop().post(shard::hasNoIndex);
+            shard.loop().post(shard::scheduleIndexRebuild);
         });
         if (!accepted) {
-            shard.hasNoIndex();
+            shard.scheduleIndexRebuild();
         }
     }
 
@@ -328,22 +327,22 @@ final class ShardIndex {
     Optional<IndexMark> close() {
         Index present = index;
         index = null;
-        boolean whole = available() == partitions.size();
+        boolean whole = availableCount() == partitions.size();
         Arrays.fill(states, State.REBUILDING);
         if (present == null) {
             return Optional.empty();
         }
         try {
             present.close();
-        } catch (RuntimeException broken) {
+        } catch (RuntimeException error) {
             log.error(
                     "Failed to close the index of loop {}; it will be rebuilt at the next start",
                     shard.number(),
-                    broken);
+                    error);
             return Optional.empty();
         }
         return whole
-                ? Optional.of(new IndexMark(file, 0, 0, accounts.partitionMarks(partitions), accounts.segmentMarks()))
+                ? Optional.of(new IndexMark(file, 0, 0, usage.partitionMarks(partitions), usage.segmentMarks()))
                 : Optional.empty();
     }
 }

@@ -13,33 +13,33 @@ import org.slf4j.LoggerFactory;
 /** Serves one shard's reads from its cache, or on a reader thread after a miss. Confined to the shard's loop. */
 final class ShardReads {
     private static final Logger log = LoggerFactory.getLogger(ShardReads.class);
-    private static final int CACHED_RECORD_BYTES = 256 << 10;
+    private static final int MAX_CACHED_RECORD_BYTES = 256 << 10;
     /** After this many writes to a partition without a read, its new records are no longer cached. */
     private static final byte WRITES_WITHOUT_READ = 64;
 
     private final Loop loop;
-    private final Shard.Ties ties;
+    private final Shard.Dependencies deps;
     private final RecordCache cache;
     /**
      * Per partition, the number of further writes to cache without a read. Usually only the first replica serves
      * values; the others would fill their caches with records that are never read.
      */
-    private final byte[] kept;
+    private final byte[] cacheableWrites;
 
-    private long corrupt;
+    private long corruptCount;
     private long hits;
     private long misses;
 
-    ShardReads(Loop loop, Shard.Ties ties, long cacheBytes) {
+    ShardReads(Loop loop, Shard.Dependencies deps, long cacheBytes) {
         this.loop = loop;
-        this.ties = ties;
+        this.deps = deps;
         this.cache = new RecordCache(cacheBytes);
-        this.kept = new byte[ties.config().partitions()];
-        Arrays.fill(kept, WRITES_WITHOUT_READ);
+        this.cacheableWrites = new byte[deps.config().partitions()];
+        Arrays.fill(cacheableWrites, WRITES_WITHOUT_READ);
     }
 
     void read(int partition, Key key, Location at, Consumer<ReadResult> done) {
-        kept[partition] = WRITES_WITHOUT_READ;
+        cacheableWrites[partition] = WRITES_WITHOUT_READ;
         byte[] cached = cache.getIfPresent(at);
         if (cached != null) {
             hits++;
@@ -47,10 +47,10 @@ final class ShardReads {
             return;
         }
         misses++;
-        boolean accepted = ties.readers().offer(() -> {
-            ReadResult result = ties.reader().read(partition, key, at);
+        boolean accepted = deps.readers().offer(() -> {
+            ReadResult result = deps.reader().read(partition, key, at);
             loop.post(() -> {
-                note(partition, key, at, result);
+                onDiskRead(partition, key, at, result);
                 done.accept(result);
             });
         });
@@ -59,16 +59,16 @@ final class ShardReads {
         }
     }
 
-    private void note(int partition, Key key, Location at, ReadResult result) {
+    private void onDiskRead(int partition, Key key, Location at, ReadResult result) {
         switch (result) {
             case ReadResult.Bytes(byte[] record) -> {
-                if (record.length <= CACHED_RECORD_BYTES) {
+                if (record.length <= MAX_CACHED_RECORD_BYTES) {
                     cache.put(at, record);
                 }
             }
             case ReadResult.Corrupt(String why) -> {
                 log.error("Read a corrupt record: {}", why);
-                corrupt(partition, key, at);
+                reportCorrupt(partition, key, at);
             }
             case ReadResult.Gone() -> {}
             case ReadResult.Overloaded() -> {}
@@ -76,9 +76,9 @@ final class ShardReads {
     }
 
     /** Counts a corrupt record and reports it to the listener. */
-    void corrupt(int partition, Key key, Location at) {
-        corrupt++;
-        ties.listener().corruptRecord(partition, key, at);
+    void reportCorrupt(int partition, Key key, Location at) {
+        corruptCount++;
+        deps.listener().corruptRecord(partition, key, at);
     }
 
     /**
@@ -87,14 +87,14 @@ final class ShardReads {
      *
      * @param from the key's previous location, which is evicted, or null if it had none
      */
-    void written(int partition, @Nullable Location from, Location to, byte[] record) {
-        if (kept[partition] == 0 || record.length > CACHED_RECORD_BYTES) {
+    void onWritten(int partition, @Nullable Location from, Location to, byte[] record) {
+        if (cacheableWrites[partition] == 0 || record.length > MAX_CACHED_RECORD_BYTES) {
             if (from != null) {
                 cache.invalidate(from);
             }
             return;
         }
-        kept[partition]--;
+        cacheableWrites[partition]--;
         if (from == null) {
             cache.put(to, record);
         } else {
@@ -103,15 +103,15 @@ final class ShardReads {
     }
 
     /** Updates the cache after compaction relocated a record. */
-    void moved(Location from, Location to) {
+    void onRelocated(Location from, Location to) {
         byte[] cached = cache.getIfPresent(from);
         if (cached != null) {
             cache.replace(from, to, cached);
         }
     }
 
-    long corrupt() {
-        return corrupt;
+    long corruptCount() {
+        return corruptCount;
     }
 
     long hits() {

@@ -3,7 +3,7 @@ package io.kvcluster.node.storage;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.index.IndexEntry;
-import io.kvcluster.node.storage.log.Copies;
+import io.kvcluster.node.storage.log.Relocation;
 import io.kvcluster.node.storage.log.StoredEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,46 +18,46 @@ import java.util.function.BiConsumer;
  */
 final class ShardRewrite {
     private final Shard shard;
-    private final Copies copies;
-    private final List<StoredEntry> unknown = new ArrayList<>();
+    private final Relocation relocation;
+    private final List<StoredEntry> unindexed = new ArrayList<>();
 
-    private ShardRewrite(Shard shard, BiConsumer<List<StoredEntry>, Copies.Result> done) {
+    private ShardRewrite(Shard shard, BiConsumer<List<StoredEntry>, Relocation.Result> done) {
         this.shard = shard;
-        this.copies = shard.copies(result -> {
-            shard.ended();
-            done.accept(unknown, result);
+        this.relocation = shard.newRelocation(result -> {
+            shard.endOperation();
+            done.accept(unindexed, result);
         });
     }
 
     /** @param done receives the unindexed records once all relocated records are durable */
-    static void run(Shard shard, List<StoredEntry> records, BiConsumer<List<StoredEntry>, Copies.Result> done) {
+    static void run(Shard shard, List<StoredEntry> records, BiConsumer<List<StoredEntry>, Relocation.Result> done) {
         ShardRewrite slice = new ShardRewrite(shard, done);
-        shard.begun();
+        shard.beginOperation();
         for (StoredEntry record : records) {
-            if (!slice.copies.failed()) {
-                slice.look(record);
+            if (!slice.relocation.hasFailed()) {
+                slice.relocateIfLive(record);
             }
         }
-        slice.copies.end();
+        slice.relocation.finish();
     }
 
-    private void look(StoredEntry record) {
+    private void relocateIfLive(StoredEntry record) {
         Key key = RecordPayload.key(record);
-        switch (shard.known(record.partition(), key)) {
-            case Lookup.CannotSay(String reason) -> copies.fail(reason);
-            case Lookup.Absent() -> unknown.add(record);
+        switch (shard.lookupUnlessClosing(record.partition(), key)) {
+            case Lookup.Unavailable(String reason) -> relocation.fail(reason);
+            case Lookup.Absent() -> unindexed.add(record);
             case Lookup.Found found -> {
                 if (found.at().equals(record.at())) {
-                    copies.add(
+                    relocation.add(
                             record,
-                            at -> shard.switched(
+                            at -> shard.applyRelocation(
                                     record.partition(),
                                     key,
                                     record.at(),
                                     new IndexEntry(record.lsn(), at, RecordPayload.meta(record))));
                 } else if (found.lsn() < record.lsn()) {
-                    copies.fail("the index holds an older record than the log: LSN " + found.lsn() + " in the index, "
-                            + record.lsn() + " in the log" + record.lsn());
+                    relocation.fail("the index holds an older record than the log: LSN " + found.lsn()
+                            + " in the index, " + record.lsn() + " in the log" + record.lsn());
                 }
             }
         }

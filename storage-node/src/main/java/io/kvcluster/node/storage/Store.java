@@ -9,14 +9,14 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.CleanMarker.IndexMark;
 import io.kvcluster.node.storage.StoreFiles.StoreFile;
 import io.kvcluster.node.storage.hints.HintLog;
-import io.kvcluster.node.storage.hints.Hints;
+import io.kvcluster.node.storage.hints.LogBackedHints;
 import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.Invariant;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.LogEnd;
 import io.kvcluster.node.storage.log.LogEntry;
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.log.RecoveredLog.Damage;
 import io.kvcluster.node.storage.log.SmallFile;
@@ -46,18 +46,18 @@ public final class Store implements RecordStore, Scrub {
 
     private final StoreConfig config;
     private final Environment environment;
-    private final StoreOpening.Opened opened;
-    private final Log entries;
+    private final StoreOpener.Opened opened;
+    private final Log storeLog;
     private final Loop logLoop;
     private final Worker smallFiles;
-    private final Worker growth;
+    private final Worker indexWorker;
     private final Worker readers;
     private final Shard[] shards;
-    private final IndexRecovery indexes;
+    private final IndexRecovery indexRecovery;
     private final Watermarks watermarks;
-    private final Watermarks copies;
-    private final Suspects suspects;
-    private final Hints hints;
+    private final Watermarks copyEpochs;
+    private final SuspectPartitions suspects;
+    private final LogBackedHints hints;
     private final RaftLogs raftLogs;
     private final long hlcFloor;
     private volatile StoreFile file;
@@ -71,7 +71,7 @@ public final class Store implements RecordStore, Scrub {
     public static Store open(
             StoreConfig config, Environment environment, IndexFactory indexes, Loop[] loops, StoreListener listener)
             throws StoreException {
-        return open(config, environment, indexes, loops, listener, HidingRule::new);
+        return open(config, environment, indexes, loops, listener, ShadowRetentionRule::new);
     }
 
     /** Opens the store with a custom retention rule for compaction. For tests. */
@@ -81,15 +81,15 @@ public final class Store implements RecordStore, Scrub {
             IndexFactory indexes,
             Loop[] loops,
             StoreListener listener,
-            Survivors.Factory survivors)
+            RetentionRule.Factory retentionRule)
             throws StoreException {
-        StoreOpening.Opened opened = new StoreOpening(config, environment).open();
+        StoreOpener.Opened opened = new StoreOpener(config, environment).open();
         try {
-            Store store = new Store(config, environment, opened, indexes, loops, listener, survivors);
+            Store store = new Store(config, environment, opened, indexes, loops, listener, retentionRule);
             store.start();
             return store;
         } catch (IOException failed) {
-            StoreOpening.unlock(opened.lock());
+            StoreOpener.unlock(opened.lock());
             throw new StoreException(StoreException.Kind.IO, "failed to read the data directory: " + failed, failed);
         }
     }
@@ -97,11 +97,11 @@ public final class Store implements RecordStore, Scrub {
     private Store(
             StoreConfig config,
             Environment environment,
-            StoreOpening.Opened opened,
+            StoreOpener.Opened opened,
             IndexFactory indexFactory,
             Loop[] loops,
             StoreListener listener,
-            Survivors.Factory survivors)
+            RetentionRule.Factory retentionRule)
             throws IOException {
         this.config = config;
         this.environment = environment;
@@ -109,49 +109,51 @@ public final class Store implements RecordStore, Scrub {
         this.file = opened.file();
         this.hlcFloor = opened.log().hlcFloor();
         StoreIdentity identity = opened.identity();
-        this.entries = new Log(
+        this.storeLog = new Log(
                 new Log.Setup(
                         config.log(),
                         environment,
-                        StoreOpening.formats(file),
+                        StoreOpener.formats(file),
                         identity.storeId(),
                         identity.incarnation(),
-                        listener::groupDurable,
+                        listener::onFsync,
                         failed -> FailureRecord.halt(environment, config.durability(), failed),
                         this::damaged),
                 opened.log(),
                 loops);
-        this.logLoop = entries.loop();
+        this.logLoop = storeLog.loop();
         this.smallFiles = environment.newWorker("small-files", 1, 16);
-        this.growth = environment.newWorker("index-growth", 1, 2 * loops.length + 1);
+        this.indexWorker = environment.newWorker("index-growth", 1, 2 * loops.length + 1);
         this.readers = environment.newWorker("log-reader", config.readerThreads(), config.readerQueue());
         this.watermarks = new Watermarks(
                 Watermarks.NAME, environment.disk(), config.partitions(), opened.watermarks(), logLoop, smallFiles);
-        this.copies = new Watermarks(
-                Watermarks.COPIES, environment.disk(), config.partitions(), opened.copies(), logLoop, smallFiles);
-        this.suspects = new Suspects(environment.disk(), config.partitions(), opened.suspects(), logLoop, smallFiles);
-        this.hints = new Hints(config.hints(), entries, readers);
-        this.raftLogs = new RaftLogs(entries, loops, readers);
-        RecordReader reader = new RecordReader(entries.reader());
-        Shard.Ties ties =
-                new Shard.Ties(config, environment.disk(), entries, reader, readers, growth, this::rebuild, listener);
+        this.copyEpochs = new Watermarks(
+                Watermarks.COPIES, environment.disk(), config.partitions(), opened.copyEpochs(), logLoop, smallFiles);
+        this.suspects =
+                new SuspectPartitions(environment.disk(), config.partitions(), opened.suspects(), logLoop, smallFiles);
+        this.hints = new LogBackedHints(config.hints(), storeLog, readers);
+        this.raftLogs = new RaftLogs(storeLog, loops, readers);
+        RecordReader reader = new RecordReader(storeLog.reader());
+        Shard.Dependencies deps = new Shard.Dependencies(
+                config, environment.disk(), storeLog, reader, readers, indexWorker, this::rebuild, listener);
         this.shards = new Shard[loops.length];
         for (int i = 0; i < loops.length; i++) {
-            shards[i] = new Shard(i, loops.length, loops[i], ties);
+            shards[i] = new Shard(i, loops.length, loops[i], deps);
         }
-        this.indexes = new IndexRecovery(
-                new IndexRecovery.Ties(
+        this.indexRecovery = new IndexRecovery(
+                new IndexRecovery.Dependencies(
                         config,
                         environment,
                         indexFactory,
-                        entries,
+                        storeLog,
                         logLoop,
                         suspects,
                         listener,
                         Integer.toHexString(identity.incarnation()) + "-"
                                 + Long.toHexString(opened.log().lastLsn())),
                 loops.length);
-        entries.serve(List.of(new RecordsInLog(entries, shards, indexes, survivors), hints, raftLogs));
+        storeLog.registerUsers(
+                List.of(new RecordLogUser(storeLog, shards, indexRecovery, retentionRule), hints, raftLogs));
     }
 
     private void start() {
@@ -160,10 +162,10 @@ public final class Store implements RecordStore, Scrub {
         }
         List<IndexMark> marks = opened.marker().map(CleanMarker::indexes).orElse(List.of());
         logLoop.post(() -> {
-            entries.start();
-            indexes.start(List.of(shards), marks);
-            Log.View found = entries.view();
-            entries.indexSegments(() -> {
+            storeLog.start();
+            indexRecovery.start(List.of(shards), marks);
+            Log.View found = storeLog.view();
+            storeLog.indexSegments(() -> {
                 hints.recover(found);
                 raftLogs.recover(found);
             });
@@ -176,7 +178,7 @@ public final class Store implements RecordStore, Scrub {
     }
 
     private void rebuild(Shard shard) {
-        logLoop.post(() -> indexes.rebuild(List.of(shard)));
+        logLoop.post(() -> indexRecovery.rebuild(List.of(shard)));
     }
 
     // --- records ---
@@ -196,7 +198,7 @@ public final class Store implements RecordStore, Scrub {
     }
 
     @Override
-    public void indexDamaged(int partition, RuntimeException how) {
+    public void reportIndexDamage(int partition, RuntimeException how) {
         shard(partition).index().discard(how);
     }
 
@@ -219,22 +221,22 @@ public final class Store implements RecordStore, Scrub {
 
     /** Thread-safe. */
     public LogSpace space() {
-        return entries.space();
+        return storeLog.space();
     }
 
     /** See {@link Log#headroomBytes}. */
     public long headroomBytes() {
-        return entries.headroomBytes();
+        return storeLog.headroomBytes();
     }
 
     @Override
-    public void forgetsStamps() {
-        entries.forgets();
+    public void markWritesDiscarded() {
+        storeLog.markWritesDiscarded();
     }
 
     @Override
     public void dropPartition(int partition, Consumer<AppendResult> done) {
-        entries.forgets();
+        storeLog.markWritesDiscarded();
         shard(partition).dropPartition(partition, done);
     }
 
@@ -257,13 +259,13 @@ public final class Store implements RecordStore, Scrub {
     }
 
     @Override
-    public long keys(int partition) {
-        return shard(partition).keys(partition);
+    public long keyCount(int partition) {
+        return shard(partition).keyCount(partition);
     }
 
     @Override
-    public boolean forget(int partition, Key key, Location at) {
-        return shard(partition).forget(partition, key, at);
+    public boolean removeFromIndex(int partition, Key key, Location at) {
+        return shard(partition).removeFromIndex(partition, key, at);
     }
 
     @Override
@@ -277,13 +279,13 @@ public final class Store implements RecordStore, Scrub {
     }
 
     @Override
-    public long copyBegun(int partition) {
-        return copies.upTo(partition);
+    public long lastCopyEpoch(int partition) {
+        return copyEpochs.upTo(partition);
     }
 
     @Override
     public void beginCopy(int partition, long move, Loop caller, Runnable durable) {
-        logLoop.post(() -> copies.raise(partition, move, () -> caller.post(durable)));
+        logLoop.post(() -> copyEpochs.raise(partition, move, () -> caller.post(durable)));
     }
 
     /** Returns the hints held for other stores. */
@@ -297,39 +299,39 @@ public final class Store implements RecordStore, Scrub {
     }
 
     @Override
-    public boolean suspect(int partition) {
+    public boolean isSuspect(int partition) {
         return suspects.contains(partition);
     }
 
     @Override
-    public boolean damaged(int partition) {
+    public boolean isDamaged(int partition) {
         return suspects.isDamaged(partition);
     }
 
     @Override
-    public void distrust(int partition, Loop caller, Runnable durable) {
+    public void markSuspect(int partition, Loop caller, Runnable durable) {
         logLoop.post(() -> suspects.add(partition, () -> caller.post(durable)));
     }
 
     @Override
-    public void clearSuspicion(int partition, Loop caller, Runnable durable) {
+    public void clearSuspect(int partition, Loop caller, Runnable durable) {
         logLoop.post(() -> suspects.remove(partition, () -> caller.post(durable)));
     }
 
     @Override
     public void reserveHlc(long upTo, Loop caller, Runnable durable) {
-        LogEntry.End end = new LogEntry.End() {
+        LogEntry.Callback callback = new LogEntry.Callback() {
             @Override
-            public void durable(Head head) {
+            public void onDurable(Header head) {
                 caller.post(durable);
             }
 
             @Override
-            public void refused(LogEntry.Refusal why) {
+            public void onRefused(LogEntry.Refusal why) {
                 log.debug("The log rejected an HLC reservation: {}", why);
             }
         };
-        entries.reserveHlc(upTo, end);
+        storeLog.reserveHlc(upTo, callback);
     }
 
     @Override
@@ -392,8 +394,8 @@ public final class Store implements RecordStore, Scrub {
         }
         return new StorageReport(
                 identity(),
-                entries.durableLsn(),
-                entries.depth(),
+                storeLog.durableLsn(),
+                storeLog.queueDepth(),
                 config.partitions(),
                 available,
                 suspects.size(),
@@ -404,9 +406,9 @@ public final class Store implements RecordStore, Scrub {
                 hits,
                 misses,
                 live,
-                entries.compaction(),
+                storeLog.compactionReport(),
                 hints.report(),
-                entries.report());
+                storeLog.report());
     }
 
     // --- shutdown ---
@@ -416,15 +418,15 @@ public final class Store implements RecordStore, Scrub {
      * marker. Then runs {@code done} on one of the store's threads. Call once, on any thread.
      */
     public void close(Runnable done) {
-        StoreClosing closing = new StoreClosing(shards, entries, growth, marks -> end(marks, done));
-        entries.stopCompaction(closing::begin);
+        StoreShutdown closing = new StoreShutdown(shards, storeLog, indexWorker, marks -> finishClose(marks, done));
+        storeLog.stopCompaction(closing::start);
     }
 
     /** Writes the clean marker and releases all resources. Blocks. */
-    private void end(List<Optional<IndexMark>> marks, Runnable done) {
-        LogEnd ended = entries.release();
+    private void finishClose(List<Optional<IndexMark>> marks, Runnable done) {
+        LogEnd ended = storeLog.release();
         try {
-            if (suspects.saved()) {
+            if (suspects.isSaved()) {
                 SmallFile.write(
                         environment.disk(),
                         CleanMarker.NAME,
@@ -434,15 +436,15 @@ public final class Store implements RecordStore, Scrub {
                                 ended.end(),
                                 opened.identity().incarnation(),
                                 config.partitions(),
-                                ended.forgot(),
-                                indexes.seal(marks)));
+                                ended.discardedWrites(),
+                                indexRecovery.seal(marks)));
             }
         } catch (IOException failed) {
             log.error("Failed to write the clean shutdown marker; the next start will run crash recovery", failed);
         }
         smallFiles.close();
         readers.close();
-        StoreOpening.unlock(opened.lock());
+        StoreOpener.unlock(opened.lock());
         done.run();
     }
 

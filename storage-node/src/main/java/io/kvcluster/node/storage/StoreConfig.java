@@ -11,7 +11,7 @@ import io.kvcluster.node.storage.log.LogConfig;
  *
  * @param partitions the cluster's partition count, 1..4096; fixed when the store is created
  * @param segmentBytes log segment size, 16 KiB..1 GiB
- * @param groupBytes maximum size of a commit batch; a larger record is written in a batch of its own
+ * @param maxBatchBytes maximum size of a commit batch; a larger record is written in a batch of its own
  * @param queueRecords maximum number of queued appends; further ones are rejected as OVERLOADED
  * @param queueBytes maximum payload bytes of the queued appends
  * @param cacheBytes total size of the record caches of all core loops
@@ -25,7 +25,7 @@ public record StoreConfig(
         int partitions,
         Durability durability,
         int segmentBytes,
-        int groupBytes,
+        int maxBatchBytes,
         int queueRecords,
         long queueBytes,
         long cacheBytes,
@@ -40,12 +40,12 @@ public record StoreConfig(
     private static final int SMALL_SEGMENT_BYTES = 8 << 20;
 
     public StoreConfig {
-        LogConfig.range("partitions", partitions, 1, 4096);
-        LogConfig.range("cacheBytes", cacheBytes, 0, 1L << 40);
-        LogConfig.range("indexReserveBytes", indexReserveBytes, 0, 1L << 40);
-        LogConfig.range("readerThreads", readerThreads, 1, 64);
-        LogConfig.range("readerQueue", readerQueue, 1, 1 << 20);
-        log(durability, segmentBytes, groupBytes, queueRecords, queueBytes, indexReserveBytes, compaction);
+        LogConfig.checkRange("partitions", partitions, 1, 4096);
+        LogConfig.checkRange("cacheBytes", cacheBytes, 0, 1L << 40);
+        LogConfig.checkRange("indexReserveBytes", indexReserveBytes, 0, 1L << 40);
+        LogConfig.checkRange("readerThreads", readerThreads, 1, 64);
+        LogConfig.checkRange("readerQueue", readerQueue, 1, 1 << 20);
+        log(durability, segmentBytes, maxBatchBytes, queueRecords, queueBytes, indexReserveBytes, compaction);
     }
 
     /** Returns the production defaults for one core loop. */
@@ -70,22 +70,22 @@ public record StoreConfig(
                 IndexFactory.mapDbGrowthBytes(loops),
                 2,
                 4_096,
-                HintBounds.USUAL,
-                CompactionBounds.USUAL);
+                HintBounds.DEFAULT,
+                CompactionBounds.DEFAULT);
     }
 
     /**
      * Returns a configuration with smaller segments if the disk is small. The reserve would otherwise take the whole
      * disk.
      */
-    public StoreConfig on(long diskBytes) {
+    public StoreConfig forDiskSize(long diskBytes) {
         return diskBytes >= SMALL_DISK_BYTES
                 ? this
                 : new StoreConfig(
                         partitions,
                         durability,
                         Math.min(segmentBytes, SMALL_SEGMENT_BYTES),
-                        groupBytes,
+                        maxBatchBytes,
                         queueRecords,
                         queueBytes,
                         cacheBytes,
@@ -97,7 +97,7 @@ public record StoreConfig(
     }
 
     LogConfig log() {
-        return log(durability, segmentBytes, groupBytes, queueRecords, queueBytes, indexReserveBytes, compaction);
+        return log(durability, segmentBytes, maxBatchBytes, queueRecords, queueBytes, indexReserveBytes, compaction);
     }
 
     private static LogConfig log(

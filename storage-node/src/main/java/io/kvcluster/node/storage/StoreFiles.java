@@ -19,7 +19,7 @@ final class StoreFiles {
      * Creates the marker by renaming the session file, which works even on a full disk. The next start writes a new
      * session file.
      */
-    static void noteUnforced(Disk disk) throws IOException {
+    static void markFsyncFailed(Disk disk) throws IOException {
         disk.rename(SESSION, UNFORCED);
         disk.syncDirectory("");
     }

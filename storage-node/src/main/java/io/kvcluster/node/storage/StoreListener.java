@@ -20,7 +20,7 @@ public interface StoreListener {
     /**
      * Reports the number of entries that an fsync covered, and its duration. Runs on the log loop and must be cheap.
      */
-    void groupDurable(int records, long nanos);
+    void onFsync(int records, long nanos);
 
     StoreListener NONE = new StoreListener() {
         @Override
@@ -30,6 +30,6 @@ public interface StoreListener {
         public void partitionAvailable(int partition) {}
 
         @Override
-        public void groupDurable(int records, long nanos) {}
+        public void onFsync(int records, long nanos) {}
     };
 }

@@ -23,8 +23,8 @@ final class Watermarks {
     static final String COPIES = "copies";
 
     private final AtomicLongArray durable;
-    private final Map<Integer, Long> wanted = new TreeMap<>();
-    private final KeptFile<Saved> file;
+    private final Map<Integer, Long> pending = new TreeMap<>();
+    private final PersistentFile<Saved> file;
 
     /** @param upTo the value by partition */
     record Saved(Map<Integer, Long> upTo) {
@@ -35,7 +35,7 @@ final class Watermarks {
 
     /** @param worker performs the blocking file writes */
     Watermarks(String name, Disk disk, int partitions, Saved saved, Loop loop, Worker worker) {
-        this.file = new KeptFile<>(name, disk, loop, worker, this::contents, this::written);
+        this.file = new PersistentFile<>(name, disk, loop, worker, this::contents, this::onSaved);
         this.durable = new AtomicLongArray(partitions);
         saved.upTo.forEach(durable::set);
     }
@@ -58,12 +58,12 @@ final class Watermarks {
             then.run();
             return;
         }
-        wanted.merge(partition, hlc, Math::max);
+        pending.merge(partition, hlc, Math::max);
         file.save(then);
     }
 
     private Saved contents() {
-        Map<Integer, Long> all = new TreeMap<>(wanted);
+        Map<Integer, Long> all = new TreeMap<>(pending);
         for (int partition = 0; partition < durable.length(); partition++) {
             if (durable.get(partition) > 0) {
                 all.merge(partition, durable.get(partition), Math::max);
@@ -72,8 +72,8 @@ final class Watermarks {
         return new Saved(all);
     }
 
-    private void written(Saved now) {
+    private void onSaved(Saved now) {
         now.upTo.forEach(durable::set);
-        wanted.entrySet().removeIf(each -> each.getValue() <= durable.get(each.getKey()));
+        pending.entrySet().removeIf(each -> each.getValue() <= durable.get(each.getKey()));
     }
 }

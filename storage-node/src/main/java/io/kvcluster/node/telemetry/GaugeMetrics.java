@@ -53,7 +53,7 @@ final class GaugeMetrics {
                 registry,
                 "kvstore_clock_out_of_step",
                 "1 if the node does not coordinate requests because of clock skew against the majority",
-                () -> node.clock().outOfStep() ? 1 : 0);
+                () -> node.clock().skewed() ? 1 : 0);
         CounterWithCallback.builder()
                 .name("kvstore_clock_frames_refused_total")
                 .help("Peer frames rejected because their timestamp was too far ahead")
@@ -163,12 +163,12 @@ final class GaugeMetrics {
                 registry,
                 "kvstore_keys_taken_over_total",
                 "Keys promoted from leaderless quorums to Raft ownership",
-                () -> node.groups().keysTakenOver());
+                () -> node.groups().keysPromoted());
         counter(
                 registry,
                 "kvstore_group_copies_total",
                 "State transfers received because the Raft leader no longer had the required entries",
-                () -> node.groups().copies());
+                () -> node.groups().stateTransfers());
     }
 
     private static void counter(PrometheusRegistry registry, String name, String help, DoubleSupplier value) {

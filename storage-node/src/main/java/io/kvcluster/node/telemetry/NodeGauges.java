@@ -60,8 +60,8 @@ public interface NodeGauges {
             int leaderless,
             long lag,
             long electionsWon,
-            long keysTakenOver,
-            long copies,
+            long keysPromoted,
+            long stateTransfers,
             int incomplete,
             int stalled,
             long memoryBytes,
@@ -86,11 +86,11 @@ public interface NodeGauges {
             long tombstones) {}
 
     /**
-     * @param outOfStep true if clock skew against the majority stops this node from coordinating requests
+     * @param skewed true if clock skew against the majority stops this node from coordinating requests
      * @param offsetMillis largest clock offset to a peer
      * @param framesRefused peer frames rejected since startup because their timestamp was too far ahead
      */
-    record ClockState(boolean outOfStep, long offsetMillis, long framesRefused) {}
+    record ClockState(boolean skewed, long offsetMillis, long framesRefused) {}
 
     /**
      * Log size and compaction totals.

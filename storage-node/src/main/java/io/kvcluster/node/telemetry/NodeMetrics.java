@@ -46,7 +46,7 @@ public final class NodeMetrics {
     }
 
     /** Registers the gauges. Call once, after their components exist; earlier scrapes return only the other metrics. */
-    public void observe(NodeGauges gauges) {
+    public void registerGauges(NodeGauges gauges) {
         GaugeMetrics.register(gauges, registry);
     }
 

@@ -17,7 +17,7 @@ import java.util.Locale;
  */
 public final class OperationMetrics {
     /** Values of the {@code outcome} label. */
-    private enum End {
+    private enum OutcomeLabel {
         OK,
         NOT_FOUND,
         CONDITION_FAILED,
@@ -26,13 +26,13 @@ public final class OperationMetrics {
     }
 
     /** Three buckets per decade, covering an in-memory read up to the default deadline. */
-    private static final double[] SECONDS = {
+    private static final double[] DURATION_BUCKETS_SECONDS = {
         0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
     };
 
     private static final double SECONDS_PER_NANO = 1e-9;
 
-    private final CounterDataPoint[][][] ends;
+    private final CounterDataPoint[][][] outcomeCounters;
     private final DistributionDataPoint[][] durations;
     private final CounterDataPoint[] quorumFailures;
 
@@ -48,7 +48,7 @@ public final class OperationMetrics {
                 .help("Time from the start of coordination to the outcome")
                 .labelNames("consistency_level", "operation")
                 .classicOnly()
-                .classicUpperBounds(SECONDS)
+                .classicUpperBounds(DURATION_BUCKETS_SECONDS)
                 .withoutExemplars()
                 .register(registry);
         Counter failures = Counter.builder()
@@ -59,15 +59,15 @@ public final class OperationMetrics {
                 .register(registry);
         int levels = ConsistencyLevel.values().length;
         int kinds = Kind.values().length;
-        ends = new CounterDataPoint[levels][kinds][End.values().length];
+        outcomeCounters = new CounterDataPoint[levels][kinds][OutcomeLabel.values().length];
         durations = new DistributionDataPoint[levels][kinds];
         quorumFailures = new CounterDataPoint[kinds];
         for (Kind operation : Kind.values()) {
             quorumFailures[operation.ordinal()] = failures.labelValues(label(operation));
             for (ConsistencyLevel level : ConsistencyLevel.values()) {
                 durations[level.ordinal()][operation.ordinal()] = duration.labelValues(label(level), label(operation));
-                for (End end : End.values()) {
-                    ends[level.ordinal()][operation.ordinal()][end.ordinal()] =
+                for (OutcomeLabel end : OutcomeLabel.values()) {
+                    outcomeCounters[level.ordinal()][operation.ordinal()][end.ordinal()] =
                             operations.labelValues(label(level), label(operation), label(end));
                 }
             }
@@ -76,7 +76,8 @@ public final class OperationMetrics {
 
     /** @param nanos time from the start of coordination to the outcome */
     public void finished(ConsistencyLevel level, Kind operation, Outcome outcome, long nanos) {
-        ends[level.ordinal()][operation.ordinal()][end(outcome).ordinal()].inc();
+        outcomeCounters[level.ordinal()][operation.ordinal()][
+                outcomeLabel(outcome).ordinal()].inc();
         durations[level.ordinal()][operation.ordinal()].observe(nanos * SECONDS_PER_NANO);
     }
 
@@ -84,20 +85,20 @@ public final class OperationMetrics {
         quorumFailures[operation.ordinal()].inc();
     }
 
-    private static End end(Outcome outcome) {
+    private static OutcomeLabel outcomeLabel(Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Applied _ -> End.OK;
+            case Outcome.Applied _ -> OutcomeLabel.OK;
             case Outcome.Read read -> {
                 for (Outcome.Version sibling : read.siblings()) {
                     if (!sibling.deleted()) {
-                        yield End.OK;
+                        yield OutcomeLabel.OK;
                     }
                 }
-                yield End.NOT_FOUND;
+                yield OutcomeLabel.NOT_FOUND;
             }
             case Outcome.NotApplied refused ->
-                refused.reason() == Reason.VERSION_MISMATCH ? End.CONDITION_FAILED : End.NOT_APPLIED;
-            case Outcome.Unknown _ -> End.UNKNOWN;
+                refused.reason() == Reason.VERSION_MISMATCH ? OutcomeLabel.CONDITION_FAILED : OutcomeLabel.NOT_APPLIED;
+            case Outcome.Unknown _ -> OutcomeLabel.UNKNOWN;
         };
     }
 

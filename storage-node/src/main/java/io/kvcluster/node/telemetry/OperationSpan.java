@@ -16,8 +16,8 @@ public final class OperationSpan {
 
     private final Span span;
     private final byte[] context;
-    private long asked;
-    private long answered;
+    private long requestCount;
+    private long responseCount;
     private long hedges;
     private long repairs;
 
@@ -31,13 +31,13 @@ public final class OperationSpan {
         return context;
     }
 
-    public void asked(String replica, String step) {
-        asked++;
+    public void requestSent(String replica, String step) {
+        requestCount++;
         span.addEvent("asked", Attributes.of(REPLICA, replica, STEP, step));
     }
 
-    public void answered(String replica) {
-        answered++;
+    public void responseReceived(String replica) {
+        responseCount++;
         span.addEvent("answered", Attributes.of(REPLICA, replica));
     }
 
@@ -60,8 +60,8 @@ public final class OperationSpan {
         if (level != null) {
             span.setAttribute("kvcluster.consistency", level.name().toLowerCase(Locale.ROOT));
         }
-        span.setAttribute("kvcluster.replicas.asked", asked);
-        span.setAttribute("kvcluster.replicas.answered", answered);
+        span.setAttribute("kvcluster.replicas.asked", requestCount);
+        span.setAttribute("kvcluster.replicas.answered", responseCount);
         span.setAttribute("kvcluster.hedges", hedges);
         span.setAttribute("kvcluster.repairs", repairs);
         switch (outcome) {

@@ -1,6 +1,6 @@
 package io.kvcluster.node.telemetry;
 
-import io.kvcluster.node.repair.RepairEvents.ExchangeEnd;
+import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -16,7 +16,7 @@ public final class RepairMetrics {
     }
 
     private final CounterDataPoint[] hints = new CounterDataPoint[Hint.values().length];
-    private final CounterDataPoint[] exchanges = new CounterDataPoint[ExchangeEnd.values().length];
+    private final CounterDataPoint[] exchanges = new CounterDataPoint[SessionOutcome.values().length];
     private final Counter keys;
     private final Counter bytes;
     private final Counter tombstones;
@@ -36,7 +36,7 @@ public final class RepairMetrics {
                 "kvstore_exchanges_total",
                 "Anti-entropy repair sessions initiated by this node, by result",
                 "result");
-        for (ExchangeEnd end : ExchangeEnd.values()) {
+        for (SessionOutcome end : SessionOutcome.values()) {
             exchanges[end.ordinal()] = ofExchanges.labelValues(end.name().toLowerCase(Locale.ROOT));
         }
         keys = counter(registry, "kvstore_repaired_keys_total", "Keys sent or received by anti-entropy repair");
@@ -68,7 +68,7 @@ public final class RepairMetrics {
         hints[event.ordinal()].inc();
     }
 
-    public void exchanged(ExchangeEnd end) {
+    public void sessionCompleted(SessionOutcome end) {
         exchanges[end.ordinal()].inc();
     }
 
@@ -100,9 +100,9 @@ public final class RepairMetrics {
     public Totals totals() {
         return new Totals(
                 of(hints[Hint.REPLAYED.ordinal()]),
-                of(exchanges[ExchangeEnd.EQUAL.ordinal()]),
-                of(exchanges[ExchangeEnd.REPAIRED.ordinal()]),
-                of(exchanges[ExchangeEnd.FAILED.ordinal()]),
+                of(exchanges[SessionOutcome.EQUAL.ordinal()]),
+                of(exchanges[SessionOutcome.REPAIRED.ordinal()]),
+                of(exchanges[SessionOutcome.FAILED.ordinal()]),
                 (long) keys.get(),
                 (long) bytes.get(),
                 (long) corrupt.get());

@@ -14,7 +14,7 @@ public final class ReplicationMetrics {
     private final CounterDataPoint kept;
     private final CounterDataPoint resolved;
     private final Counter resolverFailures;
-    private final CounterDataPoint crowded;
+    private final CounterDataPoint siblingWarnings;
     private final CounterDataPoint discardedWrites;
     private final CounterDataPoint[] violations = new CounterDataPoint[ConsistencyViolation.values().length];
 
@@ -40,7 +40,7 @@ public final class ReplicationMetrics {
                 .withoutExemplars()
                 .register(registry);
         RESOLVER_FAILURES.forEach(resolverFailures::labelValues);
-        crowded = Counter.builder()
+        siblingWarnings = Counter.builder()
                 .name("kvstore_sibling_warnings_total")
                 .help("Client writes that left a key with many siblings")
                 .withoutExemplars()
@@ -91,10 +91,10 @@ public final class ReplicationMetrics {
     }
 
     public void manySiblings() {
-        crowded.inc();
+        siblingWarnings.inc();
     }
 
-    public void violated(ConsistencyViolation kind) {
+    public void recordViolation(ConsistencyViolation kind) {
         violations[kind.ordinal()].inc();
     }
 }

@@ -43,7 +43,7 @@ final class RequestSpans implements RequestTracing {
     }
 
     @Override
-    public boolean on() {
+    public boolean isEnabled() {
         return true;
     }
 

@@ -24,13 +24,13 @@ final class TracedOperation implements OperationTrace {
     }
 
     @Override
-    public void asked(String replica, Step step) {
-        span.asked(replica, step.name().toLowerCase(Locale.ROOT));
+    public void requested(String replica, Step step) {
+        span.requestSent(replica, step.name().toLowerCase(Locale.ROOT));
     }
 
     @Override
-    public void answered(String replica) {
-        span.answered(replica);
+    public void responded(String replica) {
+        span.responseReceived(replica);
     }
 
     @Override

@@ -27,27 +27,27 @@ public final class Tracing {
 
     private final Tracer tracer;
     private final String node;
-    private final boolean on;
+    private final boolean enabled;
     private final RequestTracing requests;
 
     public Tracing(OpenTelemetry telemetry, String node) {
         this.tracer = telemetry.getTracer("io.kvcluster.node");
         this.node = node;
         // Only a real tracer assigns valid span IDs. The probe span is never ended, so it is never exported.
-        this.on = tracer.spanBuilder("probe")
+        this.enabled = tracer.spanBuilder("probe")
                 .setNoParent()
                 .startSpan()
                 .getSpanContext()
                 .isValid();
-        this.requests = on ? new RequestSpans(telemetry, tracer) : RequestTracing.OFF;
+        this.requests = enabled ? new RequestSpans(telemetry, tracer) : RequestTracing.OFF;
     }
 
     public RequestTracing requests() {
         return requests;
     }
 
-    public boolean on() {
-        return on;
+    public boolean isEnabled() {
+        return enabled;
     }
 
     /** Starts an operation span as a child of the calling thread's current span. */
@@ -67,15 +67,15 @@ public final class Tracing {
      *
      * @param context a context encoded by {@link #context}; any other value is ignored
      */
-    public void within(byte[] context, Runnable work) {
+    public void runInTrace(byte[] context, Runnable work) {
         try (Scope _ = parent(context).makeCurrent()) {
             work.run();
         }
     }
 
     /** Starts a span for this replica's part of a peer's operation. Running the returned task ends the span. */
-    public Runnable served(byte[] context, String what) {
-        Span span = tracer.spanBuilder("replica " + what)
+    public Runnable startReplicaSpan(byte[] context, String step) {
+        Span span = tracer.spanBuilder("replica " + step)
                 .setParent(parent(context))
                 .setSpanKind(SpanKind.SERVER)
                 .setAttribute("kvcluster.node", node)

@@ -42,29 +42,29 @@ import java.util.concurrent.TimeUnit;
  * other paths enough to make their first use fast. A method needs a few thousand calls to be considered hot.
  */
 final class TrainingClient {
-    private static final int TOGETHER = 16;
+    private static final int OPERATIONS_PER_ROUND = 16;
     private static final int CALLS = 100;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     /** Time limit after which the remaining rounds are skipped, so that a busy machine does not delay the build. */
-    private static final long LONGEST_SECONDS = 40;
+    private static final long MAX_DURATION_SECONDS = 40;
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1024]);
 
-    /** The number of rounds per consistency level. A round has {@link #TOGETHER} operations. */
-    private static final List<Part> PARTS = List.of(
-            new Part(Consistency.QUORUM, 450),
-            new Part(Consistency.EVENTUAL, 50),
-            new Part(Consistency.LOCAL, 20),
-            new Part(Consistency.ONE, 10),
-            new Part(Consistency.ALL, 10));
+    /** The number of rounds per consistency level. A round has {@link #OPERATIONS_PER_ROUND} operations. */
+    private static final List<Phase> PHASES = List.of(
+            new Phase(Consistency.QUORUM, 450),
+            new Phase(Consistency.EVENTUAL, 50),
+            new Phase(Consistency.LOCAL, 20),
+            new Phase(Consistency.ONE, 10),
+            new Phase(Consistency.ALL, 10));
 
-    private record Part(Consistency level, int rounds) {}
+    private record Phase(Consistency level, int rounds) {}
 
     private final String name;
     private final ManagedChannel channel;
     private final String http;
-    private final Clock clock = SystemEnvironment.machineClock();
-    private final long end = clock.nanos() + TimeUnit.SECONDS.toNanos(LONGEST_SECONDS);
+    private final Clock clock = SystemEnvironment.systemClock();
+    private final long deadlineNanos = clock.nanos() + TimeUnit.SECONDS.toNanos(MAX_DURATION_SECONDS);
     private long lastId;
 
     /** @param http the node's base URL */
@@ -75,26 +75,26 @@ final class TrainingClient {
     }
 
     /** @throws IllegalStateException if an operation fails */
-    void play() throws InterruptedException, IOException {
+    void run() throws InterruptedException, IOException {
         var repair = RepairServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .startRepair(RepairRequest.getDefaultInstance());
         check(repair.getRefused().isEmpty(), repair);
-        for (Part part : PARTS) {
-            talk(part);
+        for (Phase part : PHASES) {
+            runSession(part);
         }
-        call();
-        browse();
+        runUnaryCalls();
+        runHttpRequests();
     }
 
     /** Sends batched operations over a session, like the Java client. */
-    private void talk(Part part) throws InterruptedException {
-        Answers answers = new Answers(part.level);
+    private void runSession(Phase part) throws InterruptedException {
+        ResponseCollector answers = new ResponseCollector(part.level);
         StreamObserver<SessionRequests> requests =
                 KvServiceGrpc.newStub(channel).session(answers);
-        for (int round = 0; round < part.rounds && !isLate(); round++) {
+        for (int round = 0; round < part.rounds && !isPastDeadline(); round++) {
             Map<Long, SessionRequest> open = new HashMap<>();
-            for (int i = 0; i < TOGETHER; i++) {
+            for (int i = 0; i < OPERATIONS_PER_ROUND; i++) {
                 SessionRequest request = request(part.level, round, i);
                 open.put(request.getId(), request);
             }
@@ -102,22 +102,22 @@ final class TrainingClient {
                 requests.onNext(SessionRequests.newBuilder()
                         .addAllRequests(open.values())
                         .build());
-                open.keySet().retainAll(answers.refused(open.size()));
+                open.keySet().retainAll(answers.awaitResponses(open.size()));
             }
         }
         requests.onCompleted();
     }
 
-    private boolean isLate() {
-        return clock.nanos() - end > 0;
+    private boolean isPastDeadline() {
+        return clock.nanos() - deadlineNanos > 0;
     }
 
     /** Even rounds write keys. The next round deletes one in sixteen and reads the others. */
     private SessionRequest request(Consistency level, int round, int i) {
-        ByteString key = key("session", round / 2 * TOGETHER + i);
+        ByteString key = key("session", round / 2 * OPERATIONS_PER_ROUND + i);
         SessionRequest.Builder request = SessionRequest.newBuilder()
                 .setId(++lastId)
-                .setDeadlineMillis((int) TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+                .setDeadlineMillis((int) TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
         if (round % 2 == 0) {
             request.setPut(put(key, level));
         } else if (i == 0) {
@@ -149,15 +149,15 @@ final class TrainingClient {
     }
 
     /** Sends unary and batch calls, like gRPC clients in other languages. */
-    private void call() {
+    private void runUnaryCalls() {
         var calls = KvServiceGrpc.newBlockingStub(channel);
-        for (int i = 0; i == 0 || i < CALLS && !isLate(); i++) {
-            var soon = calls.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        for (int i = 0; i == 0 || i < CALLS && !isPastDeadline(); i++) {
+            var soon = calls.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             ByteString key = key("call", i);
             Object _ = soon.put(put(key, Consistency.QUORUM));
             Object _ = soon.get(get(key, Consistency.QUORUM));
             Object _ = soon.delete(delete(key, Consistency.QUORUM));
-            if (i % TOGETHER == 0) {
+            if (i % OPERATIONS_PER_ROUND == 0) {
                 List<BatchResult> results = soon.batch(batch()).getResultsList();
                 check(results.stream().noneMatch(BatchResult::hasFailure), results);
             }
@@ -166,7 +166,7 @@ final class TrainingClient {
 
     private BatchRequest batch() {
         BatchRequest.Builder batch = BatchRequest.newBuilder().setConsistency(Consistency.QUORUM);
-        for (int i = 1; i < TOGETHER; i++) {
+        for (int i = 1; i < OPERATIONS_PER_ROUND; i++) {
             ByteString put = key("batch", i);
             ByteString got = key("session", i);
             ByteString deleted = key("call", i);
@@ -180,23 +180,24 @@ final class TrainingClient {
         return batch.build();
     }
 
-    private void browse() throws IOException {
-        for (int i = 0; i == 0 || i < CALLS && !isLate(); i++) {
+    private void runHttpRequests() throws IOException {
+        for (int i = 0; i == 0 || i < CALLS && !isPastDeadline(); i++) {
             String key = "/kv/" + name + "-" + i + "?consistency=quorum";
-            ask(key, "PUT", "{\"value\":\"value\"}");
-            ask(key, "GET", "");
-            if (i % TOGETHER == 0) {
-                ask(key, "DELETE", "");
-                ask("/batch", "POST", "{\"operations\":[{\"type\":\"PUT\",\"key\":\"page\",\"value\":\"value\"}]}");
-                ask("/health/ready", "GET", "");
+            sendHttp(key, "PUT", "{\"value\":\"value\"}");
+            sendHttp(key, "GET", "");
+            if (i % OPERATIONS_PER_ROUND == 0) {
+                sendHttp(key, "DELETE", "");
+                sendHttp(
+                        "/batch", "POST", "{\"operations\":[{\"type\":\"PUT\",\"key\":\"page\",\"value\":\"value\"}]}");
+                sendHttp("/health/ready", "GET", "");
             }
         }
         for (String page : List.of("/metrics", "/nodes", "/ring", "/mapping?key=page")) {
-            ask(page, "GET", "");
+            sendHttp(page, "GET", "");
         }
     }
 
-    private void ask(String path, String method, String body) throws IOException {
+    private void sendHttp(String path, String method, String body) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(http + path).toURL().openConnection();
         connection.setRequestMethod(method);
@@ -219,17 +220,17 @@ final class TrainingClient {
     /**
      * Collects session responses. Every request must succeed; retryable failures are retried, as in the Java client.
      */
-    private static final class Answers implements StreamObserver<SessionAnswers> {
-        private static final int MOST_REFUSALS = 2_000;
+    private static final class ResponseCollector implements StreamObserver<SessionAnswers> {
+        private static final int MAX_RETRIES = 2_000;
         private static final long PAUSE_MILLIS = 20;
 
-        private final BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+        private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
         /** Below quorum, a read may reach a replica that does not have the key yet. */
         private final boolean mayMiss;
 
         private int refusals;
 
-        Answers(Consistency level) {
+        ResponseCollector(Consistency level) {
             mayMiss = level != Consistency.QUORUM && level != Consistency.ALL;
         }
 
@@ -238,15 +239,15 @@ final class TrainingClient {
          *
          * @return the IDs of the requests to retry
          */
-        Set<Long> refused(int count) throws InterruptedException {
+        Set<Long> awaitResponses(int count) throws InterruptedException {
             Set<Long> refused = new HashSet<>();
             for (int i = 0; i < count; i++) {
-                Object heardNext = heard.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-                check(heardNext instanceof SessionAnswer, heardNext);
-                SessionAnswer answer = (SessionAnswer) heardNext;
+                Object next = received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                check(next instanceof SessionAnswer, next);
+                SessionAnswer answer = (SessionAnswer) next;
                 Failure failure = answer.getFailure();
                 if (failure.getRetryable()) {
-                    check(++refusals <= MOST_REFUSALS, answer);
+                    check(++refusals <= MAX_RETRIES, answer);
                     refused.add(answer.getId());
                 } else {
                     check(
@@ -263,12 +264,12 @@ final class TrainingClient {
 
         @Override
         public void onNext(SessionAnswers answers) {
-            heard.addAll(answers.getAnswersList());
+            received.addAll(answers.getAnswersList());
         }
 
         @Override
         public void onError(Throwable broken) {
-            heard.add(broken);
+            received.add(broken);
         }
 
         @Override

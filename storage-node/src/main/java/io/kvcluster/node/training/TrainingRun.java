@@ -42,16 +42,16 @@ public final class TrainingRun implements AutoCloseable {
     private static final int PEER_PORT = 50052;
     private static final int HTTP_PORT = 8080;
     /** The JVM writes the AOT cache on exit, which takes longer than the node's shutdown. */
-    private static final int END_SECONDS = 150;
+    private static final int EXIT_TIMEOUT_SECONDS = 150;
 
     private static final int START_SECONDS = 60;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
     /** Shutdown actions of the in-process nodes. */
-    private final List<Runnable> partners = new ArrayList<>();
+    private final List<Runnable> inProcessNodes = new ArrayList<>();
 
-    private final Process student;
+    private final Process trainedNode;
 
     /**
      * A node in the training cluster.
@@ -87,10 +87,10 @@ public final class TrainingRun implements AutoCloseable {
                             Integer.toString(HTTP_PORT))));
         }
         program.environment().putAll(members.getFirst().environment());
-        student = program.start();
-        Runtime.getRuntime().addShutdownHook(new Thread(student::destroyForcibly, "no-node-left-behind"));
+        trainedNode = program.start();
+        Runtime.getRuntime().addShutdownHook(new Thread(trainedNode::destroyForcibly, "no-node-left-behind"));
         for (Member partner : members.subList(1, NODES)) {
-            partners.add(NodeMain.start(partner.environment()));
+            inProcessNodes.add(NodeMain.start(partner.environment()));
         }
     }
 
@@ -99,9 +99,9 @@ public final class TrainingRun implements AutoCloseable {
         int code = EXIT_FAILED;
         try (TrainingRun training =
                 new TrainingRun(Path.of(args[0]), args[1], List.of(args).subList(2, args.length))) {
-            training.joinThem();
-            training.play();
-            code = training.end() ? 0 : EXIT_FAILED;
+            training.formCluster();
+            training.runClients();
+            code = training.stopTrainedNode() ? 0 : EXIT_FAILED;
         } catch (Exception e) {
             LOG.error("event=training-failed", e);
         }
@@ -109,7 +109,7 @@ public final class TrainingRun implements AutoCloseable {
     }
 
     /** Acts as the operator: pushes the first ring and waits until all nodes are serving. */
-    private void joinThem() throws InterruptedException, IOException {
+    private void formCluster() throws InterruptedException, IOException {
         List<NodeAdminServiceGrpc.NodeAdminServiceBlockingStub> admins = new ArrayList<>();
         List<RingChange.NewMember> stores = new ArrayList<>();
         PushRingRequest.Builder push = PushRingRequest.newBuilder();
@@ -131,9 +131,9 @@ public final class TrainingRun implements AutoCloseable {
                 .setConflictResolution("LastWriterWins")
                 .setDurability("Fsync")
                 .build();
-        RingChange.Result first = RingChange.first(new RingChange.First(
+        RingChange.Result first = RingChange.first(new RingChange.InitialRing(
                 "training", "11111111-1111-4111-8111-111111111111", stores, 3, 2, 2, 64, defaults));
-        if (!(first instanceof RingChange.Made made)) {
+        if (!(first instanceof RingChange.Created made)) {
             throw new IllegalStateException("failed to create the first ring: " + first);
         }
         push.setRing(made.ring().table());
@@ -151,8 +151,8 @@ public final class TrainingRun implements AutoCloseable {
     /** Waits until the node is listening, and returns its first status. */
     private NodeStatus firstStatus(NodeAdminServiceGrpc.NodeAdminServiceBlockingStub admin)
             throws InterruptedException, IOException {
-        if (student.waitFor(0, TimeUnit.MILLISECONDS)) {
-            throw new IOException("the node exited with code " + student.exitValue());
+        if (trainedNode.waitFor(0, TimeUnit.MILLISECONDS)) {
+            throw new IOException("the node exited with code " + trainedNode.exitValue());
         }
         return statuses(admin).next();
     }
@@ -170,14 +170,14 @@ public final class TrainingRun implements AutoCloseable {
     }
 
     /** Runs clients against all nodes concurrently, so that the trained node acts as both coordinator and replica. */
-    private void play() throws Exception {
+    private void runClients() throws Exception {
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> all = new ArrayList<>();
             for (Member member : members) {
                 ManagedChannel channel = channel(member.host(), CLIENT_PORT);
                 String http = "http://" + member.host() + ":" + HTTP_PORT;
                 all.add(clients.submit(() -> {
-                    new TrainingClient(member.name(), channel, http).play();
+                    new TrainingClient(member.name(), channel, http).run();
                     return true;
                 }));
             }
@@ -190,22 +190,22 @@ public final class TrainingRun implements AutoCloseable {
     /**
      * Stops the trained node gracefully, so that its JVM writes the AOT cache. The other nodes stop in the meantime.
      */
-    private boolean end() throws InterruptedException {
-        student.toHandle().destroy();
-        stopPartners();
-        return student.waitFor(END_SECONDS, TimeUnit.SECONDS);
+    private boolean stopTrainedNode() throws InterruptedException {
+        trainedNode.toHandle().destroy();
+        stopInProcessNodes();
+        return trainedNode.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
     public void close() {
-        stopPartners();
-        student.destroyForcibly();
+        stopInProcessNodes();
+        trainedNode.destroyForcibly();
     }
 
-    private void stopPartners() {
+    private void stopInProcessNodes() {
         channels.forEach(ManagedChannel::shutdownNow);
-        partners.forEach(Runnable::run);
-        partners.clear();
+        inProcessNodes.forEach(Runnable::run);
+        inProcessNodes.clear();
     }
 
     private ManagedChannel channel(String host, int port) {

@@ -17,13 +17,13 @@ final class ByteSource {
         this.at = start;
     }
 
-    int get8(String what) {
-        need(1, what);
+    int get8(String field) {
+        need(1, field);
         return bytes[at++] & 0xff;
     }
 
-    long get64(String what) {
-        need(Long.BYTES, what);
+    long get64(String field) {
+        need(Long.BYTES, field);
         long value = 0;
         for (int i = 0; i < Long.BYTES; i++) {
             value = value << 8 | (bytes[at++] & 0xff);
@@ -32,42 +32,42 @@ final class ByteSource {
     }
 
     /** @param max the largest accepted value, at most 2^62 */
-    long getVarint(String what, long max) {
+    long getVarint(String field, long max) {
         int from = at();
         long value = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            int next = get8(what);
+            int next = get8(field);
             value |= (next & 0x7fL) << shift;
             if ((next & 0x80) == 0) {
                 if (next == 0 && shift > 0) {
-                    throw malformed(what + " is written with more bytes than it needs", from);
+                    throw malformed(field + " is written with more bytes than it needs", from);
                 }
                 if (value < 0 || value > max) {
                     throw malformed(
-                            what + " is " + Long.toUnsignedString(value) + ", at most " + max + " is allowed", from);
+                            field + " is " + Long.toUnsignedString(value) + ", at most " + max + " is allowed", from);
                 }
                 return value;
             }
         }
-        throw malformed(what + " has no end", from);
+        throw malformed(field + " has no end", from);
     }
 
     /**
      * Reads an element count, and checks that the remaining input can hold that many elements of at least {@code
      * elementBytes} each.
      */
-    int getCount(String what, int elementBytes, int max) {
+    int getCount(String field, int elementBytes, int max) {
         int from = at();
-        int count = (int) getVarint(what, max);
+        int count = (int) getVarint(field, max);
         if (count > remaining() / elementBytes) {
-            throw malformed(what + " is " + count + ", but only " + remaining() + " bytes follow", from);
+            throw malformed(field + " is " + count + ", but only " + remaining() + " bytes follow", from);
         }
         return count;
     }
 
     /** Skips bytes without copying them and returns their offset in the array. */
-    int skip(int length, String what) {
-        need(length, what);
+    int skip(int length, String field) {
+        need(length, field);
         at += length;
         return at - length;
     }
@@ -92,13 +92,13 @@ final class ByteSource {
         return malformed(String.valueOf(rule.getMessage()), at);
     }
 
-    static MalformedRecordException malformed(String what, int at) {
-        return new MalformedRecordException(what + " (byte " + at + ")");
+    static MalformedRecordException malformed(String field, int at) {
+        return new MalformedRecordException(field + " (byte " + at + ")");
     }
 
-    private void need(int more, String what) {
+    private void need(int more, String field) {
         if (remaining() < more) {
-            throw malformed(what + " needs " + more + " bytes, but " + remaining() + " are left", at());
+            throw malformed(field + " needs " + more + " bytes, but " + remaining() + " are left", at());
         }
     }
 }

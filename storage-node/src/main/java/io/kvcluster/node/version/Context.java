@@ -70,14 +70,14 @@ public final class Context {
 
     /** Whether the dot, or a later one of its actor, was seen. */
     public boolean covers(Dot dot) {
-        return seenOf(dot.actor()) >= dot.hlc();
+        return highestOf(dot.actor()) >= dot.hlc();
     }
 
     /** Whether this context covers every dot that the other covers. */
     public boolean covers(Context other) {
         for (int i = 0; i < other.entries.size(); i++) { // hot path: avoid allocating an iterator
             Entry entry = other.entries.get(i);
-            if (seenOf(entry.actor()) < entry.hlc()) {
+            if (highestOf(entry.actor()) < entry.hlc()) {
                 return false;
             }
         }
@@ -85,7 +85,7 @@ public final class Context {
     }
 
     /** The actor's highest timestamp; 0 for none. */
-    public long seenOf(Actor actor) {
+    public long highestOf(Actor actor) {
         int at = indexOf(actor);
         return at < 0 ? 0 : entries.get(at).hlc();
     }

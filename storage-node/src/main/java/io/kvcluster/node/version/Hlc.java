@@ -2,7 +2,7 @@ package io.kvcluster.node.version;
 
 /**
  * The layout of an HLC timestamp in a long: 48 bits of epoch milliseconds, then a 16-bit counter. The low ten bits of
- * the counter identify the member that issued it ({@link #ENDINGS}). Timestamps are not negative until the year 6429,
+ * the counter identify the member that issued it ({@link #SUFFIXES}). Timestamps are not negative until the year 6429,
  * so they compare as plain longs. 0 means none.
  */
 public final class Hlc {
@@ -11,7 +11,7 @@ public final class Hlc {
     public static final long MAX_MILLIS = (1L << 47) - 1;
 
     /** The number of member suffixes. Stores that can write the same key have different suffixes. */
-    public static final int ENDINGS = 1 << 10;
+    public static final int SUFFIXES = 1 << 10;
 
     private Hlc() {}
 
@@ -43,14 +43,14 @@ public final class Hlc {
     /**
      * The smallest timestamp at or after {@code least} with the given member suffix.
      *
-     * @param ending 0..{@link #ENDINGS} - 1
+     * @param suffix 0..{@link #SUFFIXES} - 1
      */
-    static long endingWith(int ending, long least) {
-        if (ending < 0 || ending >= ENDINGS) {
-            throw new IllegalArgumentException("timestamp suffix is " + ending + ", but must be 0.." + (ENDINGS - 1));
+    static long ceilToSuffix(int suffix, long least) {
+        if (suffix < 0 || suffix >= SUFFIXES) {
+            throw new IllegalArgumentException("timestamp suffix is " + suffix + ", but must be 0.." + (SUFFIXES - 1));
         }
-        long stamp = least & -ENDINGS | ending;
-        return stamp >= least ? stamp : stamp + ENDINGS;
+        long timestamp = least & -SUFFIXES | suffix;
+        return timestamp >= least ? timestamp : timestamp + SUFFIXES;
     }
 
     /** Formats a timestamp for logs as {@code millis+counter}. */

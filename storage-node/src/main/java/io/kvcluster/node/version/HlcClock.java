@@ -23,7 +23,7 @@ public final class HlcClock {
     public static final long RENEW_MILLIS = RESERVE_MILLIS / 2;
 
     /** The distance between consecutive timestamps with the same suffix. */
-    public static final int STEP = Hlc.ENDINGS;
+    public static final int STEP = Hlc.SUFFIXES;
 
     /** Timestamps per millisecond. A clock that issues more runs ahead of the wall clock. */
     public static final int PER_MILLI = (Hlc.MAX_COUNTER + 1) / STEP;
@@ -31,30 +31,30 @@ public final class HlcClock {
     private final LongSupplier wallMillis;
     private long last;
     private long ceiling;
-    private long asked;
+    private long requested;
 
     /**
      * @param wallMillis epoch milliseconds; may jump, stall or go backward
      * @param floor all timestamps exceed it; it is also the initial ceiling, so the first timestamp needs a reservation
      */
     public HlcClock(LongSupplier wallMillis, long floor) {
-        requireStamp(floor);
+        requireTimestamp(floor);
         this.wallMillis = wallMillis;
         this.last = floor;
         this.ceiling = floor;
-        this.asked = floor;
+        this.requested = floor;
     }
 
     /**
      * Issues a timestamp, or returns empty if the ceiling is reached and {@link #reserved} must be called first.
      *
-     * @param ending this store's member suffix, 0..{@link Hlc#ENDINGS} - 1
+     * @param suffix this store's member suffix, 0..{@link Hlc#SUFFIXES} - 1
      */
-    public OptionalLong next(int ending) {
-        long next = Hlc.endingWith(ending, Math.max(last + 1, wall()));
+    public OptionalLong next(int suffix) {
+        long next = Hlc.ceilToSuffix(suffix, Math.max(last + 1, wall()));
         if (next > ceiling) {
             // If the reservation is late, lag behind the wall clock instead of blocking writes.
-            next = Hlc.endingWith(ending, last + 1);
+            next = Hlc.ceilToSuffix(suffix, last + 1);
         }
         if (next > ceiling) {
             return OptionalLong.empty();
@@ -69,9 +69,9 @@ public final class HlcClock {
     }
 
     /** Advances past a trusted timestamp: one from the local log, or one that was already validated. */
-    public void observe(long stamp) {
-        requireStamp(stamp);
-        last = Math.max(last, stamp);
+    public void observe(long timestamp) {
+        requireTimestamp(timestamp);
+        last = Math.max(last, timestamp);
     }
 
     /** The current HLC time, without issuing a timestamp. No issued or observed timestamp is higher. */
@@ -90,16 +90,16 @@ public final class HlcClock {
      */
     public OptionalLong reservationWanted() {
         long now = now();
-        if (Math.max(ceiling, asked) - now >= RENEW_MILLIS << Hlc.COUNTER_BITS) {
+        if (Math.max(ceiling, requested) - now >= RENEW_MILLIS << Hlc.COUNTER_BITS) {
             return OptionalLong.empty();
         }
-        asked = now + (RESERVE_MILLIS << Hlc.COUNTER_BITS);
-        return OptionalLong.of(asked);
+        requested = now + (RESERVE_MILLIS << Hlc.COUNTER_BITS);
+        return OptionalLong.of(requested);
     }
 
     /** Raises the ceiling to a durable reservation. A lower value than before is ignored. */
     public void reserved(long upTo) {
-        requireStamp(upTo);
+        requireTimestamp(upTo);
         ceiling = Math.max(ceiling, upTo);
     }
 
@@ -107,9 +107,9 @@ public final class HlcClock {
         return Math.clamp(wallMillis.getAsLong(), 0, Hlc.MAX_MILLIS) << Hlc.COUNTER_BITS;
     }
 
-    private static void requireStamp(long stamp) {
-        if (stamp < 0) {
-            throw new IllegalArgumentException("HLC " + stamp + ": a timestamp must not be negative");
+    private static void requireTimestamp(long timestamp) {
+        if (timestamp < 0) {
+            throw new IllegalArgumentException("HLC " + timestamp + ": a timestamp must not be negative");
         }
     }
 }

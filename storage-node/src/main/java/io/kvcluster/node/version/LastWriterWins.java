@@ -25,7 +25,7 @@ record LastWriterWins() implements ConflictPolicy {
         }
         Sibling one = left.siblings().getFirst();
         Sibling other = right.siblings().getFirst();
-        int ofOneDot = Sibling.compareOfOneDot(one, other);
+        int ofOneDot = Sibling.compareWithSameDot(one, other);
         Sibling kept = ofOneDot >= 0 ? one : other;
         return new Merged(new KeyRecord(left.ownership(), List.of(kept), context), 0, ofOneDot != 0);
     }
@@ -58,7 +58,7 @@ record LastWriterWins() implements ConflictPolicy {
 
     @Override
     public Write write(KeyRecord current, Sibling added, Context seen) {
-        Context context = Stamps.after(current, added, seen);
+        Context context = WriteContexts.after(current, added, seen);
         return new Write.Written(new KeyRecord(current.ownership(), List.of(added), context), false);
     }
 
@@ -71,7 +71,7 @@ record LastWriterWins() implements ConflictPolicy {
 
     /** Compares by ownership, then by highest dot. */
     private static int compare(RecordMeta left, RecordMeta right) {
-        int byOwner = Owners.compare(left, right);
+        int byOwner = OwnershipOrder.compare(left, right);
         return byOwner != 0
                 ? byOwner
                 : ABSENT_FIRST.compare(

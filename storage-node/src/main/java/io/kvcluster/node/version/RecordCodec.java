@@ -83,7 +83,7 @@ public final class RecordCodec {
         Dot dot = sibling.dot();
         return 1L
                 + ByteSink.varintBytes(context.indexOf(dot.actor()))
-                + (context.seenOf(dot.actor()) == dot.hlc() ? 0 : Long.BYTES)
+                + (context.highestOf(dot.actor()) == dot.hlc() ? 0 : Long.BYTES)
                 + (sibling.expiryMillis() == 0 ? 0 : ByteSink.varintBytes(sibling.expiryMillis()))
                 + (sibling.tombstone() ? 0 : ByteSink.varintBytes(sibling.valueBytes()));
     }
@@ -175,7 +175,7 @@ public final class RecordCodec {
 
     private static void sibling(SiblingMeta sibling, Context context, ByteSink out) {
         Dot dot = sibling.dot();
-        boolean latest = context.seenOf(dot.actor()) == dot.hlc();
+        boolean latest = context.highestOf(dot.actor()) == dot.hlc();
         out.put8((sibling.tombstone() ? TOMBSTONE : 0)
                 | (sibling.expiryMillis() != 0 ? EXPIRES : 0)
                 | (latest ? LATEST_OF_ACTOR : 0));

@@ -107,7 +107,7 @@ public final class Sibling {
      * Siblings with the same dot are equal unless a timestamp was reused. In that case this order makes every replica
      * keep the same one.
      */
-    static int compareOfOneDot(Sibling left, Sibling right) {
+    static int compareWithSameDot(Sibling left, Sibling right) {
         int order = Boolean.compare(left.tombstone(), right.tombstone());
         order = order != 0 ? order : Long.compare(left.expiryMillis(), right.expiryMillis());
         return order != 0

@@ -16,7 +16,7 @@ record Siblings() implements ConflictPolicy {
 
     @Override
     public Merged merge(KeyRecord left, KeyRecord right) {
-        int byOwner = left.ownership() == right.ownership() ? 0 : Owners.compare(left.meta(), right.meta());
+        int byOwner = left.ownership() == right.ownership() ? 0 : OwnershipOrder.compare(left.meta(), right.meta());
         if (byOwner != 0) {
             KeyRecord winner = byOwner > 0 ? left : right;
             KeyRecord loser = byOwner > 0 ? right : left;
@@ -29,7 +29,7 @@ record Siblings() implements ConflictPolicy {
         for (Sibling mine : left.siblings()) {
             Sibling twin = theirs.get(mine.dot());
             if (twin != null) {
-                int order = Sibling.compareOfOneDot(mine, twin);
+                int order = Sibling.compareWithSameDot(mine, twin);
                 kept.put(mine.dot(), order >= 0 ? mine : twin);
                 dotReused |= order != 0;
             } else if (!right.context().covers(mine.dot())) {
@@ -48,7 +48,7 @@ record Siblings() implements ConflictPolicy {
     @Override
     public MetaMerge merge(RecordMeta current, KeyRecord incoming) {
         RecordMeta offered = incoming.meta();
-        int byOwner = Owners.compare(current, offered);
+        int byOwner = OwnershipOrder.compare(current, offered);
         if (byOwner > 0) {
             return new MetaMerge.CurrentCovers(discarded(offered, current.context()));
         }
@@ -82,7 +82,7 @@ record Siblings() implements ConflictPolicy {
 
     @Override
     public Write write(KeyRecord current, Sibling added, Context seen) {
-        Context context = Stamps.after(current, added, seen);
+        Context context = WriteContexts.after(current, added, seen);
         List<Sibling> kept = new ArrayList<>();
         kept.add(added);
         for (Sibling sibling : current.siblings()) {

@@ -23,7 +23,7 @@ public record InvalidRequest(Reason reason, String field, String value, String l
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < text.length() && out.length() < VALUE_CHARACTERS; i++) {
             char c = text.charAt(i);
-            out.append(isShown(c) ? c : '?');
+            out.append(isSafeToPrint(c) ? c : '?');
         }
         return text.length() > VALUE_CHARACTERS ? out.substring(0, VALUE_CHARACTERS - 3) + "..." : out.toString();
     }
@@ -32,7 +32,7 @@ public record InvalidRequest(Reason reason, String field, String value, String l
      * Returns false for line breaks, terminal controls and bidirectional overrides, which could be used to forge log
      * lines.
      */
-    private static boolean isShown(char c) {
+    private static boolean isSafeToPrint(char c) {
         return c != '�'
                 && switch (Character.getType(c)) {
                     case Character.CONTROL,
@@ -45,7 +45,7 @@ public record InvalidRequest(Reason reason, String field, String value, String l
     }
 
     /** Wraps this error in an exception. */
-    public RefusedException refused() {
-        return new RefusedException(this);
+    public InvalidRequestException toException() {
+        return new InvalidRequestException(this);
     }
 }

@@ -13,7 +13,7 @@ public final class Levels {
     /**
      * Returns the level, or null if it is unspecified and the ring's default applies.
      *
-     * @throws RefusedException if the number is not a known level
+     * @throws InvalidRequestException if the number is not a known level
      */
     public static @Nullable ConsistencyLevel decode(Consistency wire, int number) {
         if (wire == Consistency.UNRECOGNIZED) {
@@ -23,7 +23,7 @@ public final class Levels {
     }
 
     /** Decodes the level in a response. It is informational, so an unknown level from a newer peer maps to EVENTUAL. */
-    static ConsistencyLevel served(Consistency wire) {
+    static ConsistencyLevel decodeServedLevel(Consistency wire) {
         ConsistencyLevel level = known(wire);
         return level == null ? ConsistencyLevel.EVENTUAL : level;
     }
@@ -60,7 +60,7 @@ public final class Levels {
     /**
      * The case-insensitive inverse of {@link #name}.
      *
-     * @throws RefusedException if the name is not a known level
+     * @throws InvalidRequestException if the name is not a known level
      */
     public static ConsistencyLevel parse(String name) {
         for (ConsistencyLevel level : ConsistencyLevel.values()) {
@@ -71,7 +71,7 @@ public final class Levels {
         throw unknown(name);
     }
 
-    private static RefusedException unknown(String given) {
+    private static InvalidRequestException unknown(String given) {
         return new InvalidRequest(
                         Reason.INVALID_CONSISTENCY,
                         "consistency",
@@ -79,6 +79,6 @@ public final class Levels {
                         RequestRules.LEVELS,
                         "consistency '" + InvalidRequest.shorten(given) + "' is invalid; it must be one of "
                                 + RequestRules.LEVELS)
-                .refused();
+                .toException();
     }
 }

@@ -7,10 +7,10 @@ import io.kvcluster.node.command.Reason;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** Request validation shared by all transports. Each check throws {@link RefusedException} on failure. */
+/** Request validation shared by all transports. Each check throws {@link InvalidRequestException} on failure. */
 public final class RequestRules {
     /** Maximum TTL: ten years. */
-    public static final long TTL_MILLIS = 315_360_000_000L;
+    public static final long MAX_TTL_MILLIS = 315_360_000_000L;
 
     /** The names of all consistency levels, for error messages. */
     public static final String LEVELS =
@@ -33,7 +33,7 @@ public final class RequestRules {
                     field + " is empty; a key must have 1.." + Limits.KEY_BYTES + " bytes");
         }
         if (bytes.length > Limits.KEY_BYTES) {
-            throw tooMany(Reason.KEY_TOO_LARGE, field, bytes.length, "bytes", Limits.KEY_BYTES);
+            throw limitExceeded(Reason.KEY_TOO_LARGE, field, bytes.length, "bytes", Limits.KEY_BYTES);
         }
         return Key.of(bytes);
     }
@@ -81,14 +81,14 @@ public final class RequestRules {
     }
 
     /** @param length the size in bytes, which may be known before the value is read */
-    public static RefusedException valueTooLarge(String field, long length) {
-        return tooMany(Reason.VALUE_TOO_LARGE, field, length, "bytes", Limits.VALUE_BYTES);
+    public static InvalidRequestException valueTooLarge(String field, long length) {
+        return limitExceeded(Reason.VALUE_TOO_LARGE, field, length, "bytes", Limits.VALUE_BYTES);
     }
 
     /** Checks only the size. The coordinator checks that the token belongs to the key. */
     public static byte[] contextToken(String field, byte[] token) {
         if (token.length > Limits.CONTEXT_TOKEN_BYTES) {
-            throw tooMany(Reason.INVALID_CONTEXT, field, token.length, "bytes", Limits.CONTEXT_TOKEN_BYTES);
+            throw limitExceeded(Reason.INVALID_CONTEXT, field, token.length, "bytes", Limits.CONTEXT_TOKEN_BYTES);
         }
         return token;
     }
@@ -96,7 +96,8 @@ public final class RequestRules {
     /** A request ID must be printable ASCII, because it is logged verbatim. */
     public static String requestId(String field, String id) {
         if (id.length() > Limits.REQUEST_ID_CHARACTERS) {
-            throw tooMany(Reason.INVALID_REQUEST_ID, field, id.length(), "characters", Limits.REQUEST_ID_CHARACTERS);
+            throw limitExceeded(
+                    Reason.INVALID_REQUEST_ID, field, id.length(), "characters", Limits.REQUEST_ID_CHARACTERS);
         }
         if (!isPrintable(id)) {
             throw refusal(
@@ -129,33 +130,35 @@ public final class RequestRules {
                     "operations is empty; a batch must have 1.." + Limits.BATCH_OPERATIONS + " operations");
         }
         if (count > Limits.BATCH_OPERATIONS) {
-            throw tooMany(Reason.BATCH_TOO_MANY_OPERATIONS, "operations", count, "operations", Limits.BATCH_OPERATIONS);
+            throw limitExceeded(
+                    Reason.BATCH_TOO_MANY_OPERATIONS, "operations", count, "operations", Limits.BATCH_OPERATIONS);
         }
     }
 
     /** @param bytes total size of keys, values and contexts */
     public static void batchBytes(long bytes) {
         if (bytes > Limits.BATCH_BYTES) {
-            throw tooMany(Reason.BATCH_TOO_LARGE, "operations", bytes, "bytes", Limits.BATCH_BYTES);
+            throw limitExceeded(Reason.BATCH_TOO_LARGE, "operations", bytes, "bytes", Limits.BATCH_BYTES);
         }
     }
 
     /** Validates a TTL; 0 means no expiry. */
     public static long ttlMillis(String field, long millis) {
-        if (millis < 0 || millis > TTL_MILLIS) {
+        if (millis < 0 || millis > MAX_TTL_MILLIS) {
             String given = Long.toUnsignedString(millis);
             throw refusal(
                     Reason.INVALID_TTL,
                     field,
                     given,
-                    "1.." + TTL_MILLIS + " ms",
-                    field + " is " + given + " ms; a TTL must be 1.." + TTL_MILLIS + " ms (ten years)");
+                    "1.." + MAX_TTL_MILLIS + " ms",
+                    field + " is " + given + " ms; a TTL must be 1.." + MAX_TTL_MILLIS + " ms (ten years)");
         }
         return millis;
     }
 
     /** Creates the error "FIELD has N UNIT, more than the limit of M". */
-    public static RefusedException tooMany(Reason reason, String field, long given, String unit, long limit) {
+    public static InvalidRequestException limitExceeded(
+            Reason reason, String field, long given, String unit, long limit) {
         return refusal(
                 reason,
                 field,
@@ -164,7 +167,8 @@ public final class RequestRules {
                 field + " has " + given + " " + unit + ", more than the limit of " + limit);
     }
 
-    private static RefusedException refusal(Reason reason, String field, String value, String limit, String message) {
-        return new InvalidRequest(reason, field, value, limit, message).refused();
+    private static InvalidRequestException refusal(
+            Reason reason, String field, String value, String limit, String message) {
+        return new InvalidRequest(reason, field, value, limit, message).toException();
     }
 }

@@ -67,7 +67,7 @@ class NodeAdminServiceIT {
         Loop loop = environment.newLoop("keeper", 1_000);
         keeper = new RingKeeper(new TestIdentity(storeId("a")), disk, loop);
         AddressBook book = new AddressBook(storeId("a"), disk, loop, told -> targets = told);
-        keeper.listen(loop, book::adopted);
+        keeper.listen(loop, book::onRingAdopted);
         NodeAdminService service = new NodeAdminService(
                 keeper,
                 book,
@@ -161,7 +161,7 @@ class NodeAdminServiceIT {
                 .isEqualTo("hints[1].address \"two words\" is not a host name or address");
         assertThat(push(ring, hint(storeId("c"), "")).getMessage()).contains("hints[0].address \"\"");
         PushRingRequest.Builder many = PushRingRequest.newBuilder().setRing(ring);
-        for (int i = 0; i <= NodeAdminService.HINTS; i++) {
+        for (int i = 0; i <= NodeAdminService.MAX_ADDRESS_HINTS; i++) {
             many.addHints(hint(storeId("b"), "127.0.0.2"));
         }
         assertThat(node().pushRing(many.build()).getMessage()).isEqualTo("hints has 1025 entries, more than 1024");
@@ -189,7 +189,7 @@ class NodeAdminServiceIT {
     @Test
     void watchersAreBoundedAndThoseThatLeaveMakeRoom() {
         List<Context.CancellableContext> open = new ArrayList<>();
-        for (int i = 0; i < NodeAdminService.WATCHERS; i++) {
+        for (int i = 0; i < NodeAdminService.MAX_WATCHERS; i++) {
             open.add(watch());
         }
         assertThatThrownBy(() -> node().watchStatus(WatchStatusRequest.getDefaultInstance())

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ReleaseMarkerTest {
     private static final int RELEASES = 1_000;
 
-    private final HeldEntries entries = new HeldEntries(1, new RaftMemory(Long.MAX_VALUE, () -> Long.MAX_VALUE));
+    private final RaftEntryCache entries = new RaftEntryCache(1, new RaftMemory(Long.MAX_VALUE, () -> Long.MAX_VALUE));
     private final List<Long> written = new ArrayList<>();
     private final Queue<Runnable> syncs = new ArrayDeque<>();
     private final List<Long> marked = new ArrayList<>();
@@ -31,7 +31,7 @@ class ReleaseMarkerTest {
 
     ReleaseMarkerTest() {
         for (int i = 0; i < RELEASES; i++) {
-            entries.add(HeldEntry.of(
+            entries.add(RaftEntry.of(
                     new Term(1, 1), Key.of("key-" + i), KeyRecord.EMPTY.withOwnership(KeyOwnership.RELEASED)));
         }
     }
@@ -62,9 +62,9 @@ class ReleaseMarkerTest {
         marker.stored(entries.get(index), RELEASES);
     }
 
-    private void marked(HeldEntry entry) {
+    private void marked(RaftEntry entry) {
         marked.add(entry.index);
-        entries.stored(entry);
+        entries.markStored(entry);
         marker.advance(RELEASES);
     }
 

@@ -36,7 +36,7 @@ class ExpirySimTest {
     void withoutTheWriteBackAViolationIsFound() {
         Quorum.Rule noWriteBack = (level, n, r, w) -> {
             Quorum quorum = Quorum.of(level, n, r, w);
-            return new Quorum(quorum.replicas(), quorum.reads(), quorum.writes(), quorum.question(), false);
+            return new Quorum(quorum.replicas(), quorum.reads(), quorum.writes(), quorum.versionQuery(), false);
         };
         long violations = LongStream.range(0, SEEDS)
                 .filter(seed -> !new Run(seed, noWriteBack).resurrected().isEmpty())

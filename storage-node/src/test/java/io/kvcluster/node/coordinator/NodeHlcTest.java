@@ -26,7 +26,7 @@ class NodeHlcTest {
     void whatAMajorityHasReachedIsTakenAndTheWallClockCatchesUp() {
         long theirs = Hlc.of(NOW + HOUR, 0);
         assertThat(hlc.tryObserve(theirs)).isFalse();
-        hlc.agreed(theirs);
+        hlc.recordAgreed(theirs);
         assertThat(hlc.tryObserve(theirs + 5)).isTrue();
         assertThat(hlc.tryObserve(Hlc.of(NOW + HOUR + 2_001, 0))).isFalse();
         wall = NOW + 2 * HOUR;
@@ -36,7 +36,7 @@ class NodeHlcTest {
     /** Else a clock that is a little too fast would push, with the majority that follows it, what is accepted. */
     @Test
     void whatIsNearTheWallClockAnywayIsNoAgreement() {
-        hlc.agreed(Hlc.of(NOW + 1_999, 0));
+        hlc.recordAgreed(Hlc.of(NOW + 1_999, 0));
         assertThat(hlc.tryObserve(Hlc.of(NOW + 2_001, 0))).isFalse();
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.history.Action;
 import io.kvcluster.history.History;
+import io.kvcluster.history.HistoryChecker;
 import io.kvcluster.history.HistoryEvent;
-import io.kvcluster.history.HistoryJudge;
 import io.kvcluster.history.HistoryRecorder;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class PolicyChangeSimTest {
     private static final long MILLIS = 1_000_000;
     private static final int SEEDS = 150;
-    private static final HistoryJudge JUDGE = HistoryJudge.linearizable();
+    private static final HistoryChecker JUDGE = HistoryChecker.linearizable();
 
     @Test
     void theNewestVersionStaysALinearizableRegisterWhilePoliciesMix() {
@@ -38,7 +38,7 @@ class PolicyChangeSimTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             boolean faults = seed % 2 == 1;
             Run run = new Run(seed, faults);
-            HistoryJudge.Judgement judgement = JUDGE.judge(History.ofEvents(run.events));
+            HistoryChecker.CheckResults judgement = JUDGE.check(History.ofEvents(run.events));
             assertThat(judgement.passed()).as("seed %d: %s", seed, judgement).isTrue();
             if (!faults) {
                 assertThat(run.failed)

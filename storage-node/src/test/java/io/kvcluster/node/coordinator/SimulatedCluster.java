@@ -6,18 +6,18 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContexts;
-import io.kvcluster.node.peer.AnswerListener;
+import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerFailure;
+import io.kvcluster.node.peer.PeerResponseListener;
 import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.peer.RequestTable;
-import io.kvcluster.node.peer.UnreadableException;
 import io.kvcluster.node.replica.EpochGate;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReplicaEvents;
 import io.kvcluster.node.replica.Replicas;
-import io.kvcluster.node.replica.StampEnding;
-import io.kvcluster.node.replica.StoreFindings;
+import io.kvcluster.node.replica.StoreEventRouter;
+import io.kvcluster.node.replica.TimestampSuffix;
 import io.kvcluster.node.resolver.ResolverEvents;
 import io.kvcluster.node.resolver.Resolvers;
 import io.kvcluster.node.seams.Clock;
@@ -129,7 +129,7 @@ final class SimulatedCluster {
         List<RingChange.NewMember> members = IntStream.range(0, size)
                 .mapToObj(i -> new RingChange.NewMember("node-" + i, storeId(i), 1, "node-" + i, "zone-" + i % 3))
                 .toList();
-        RingChange.Result result = RingChange.first(new RingChange.First(
+        RingChange.Result result = RingChange.first(new RingChange.InitialRing(
                 "sim",
                 "00000000-0000-4000-8000-000000000001",
                 members,
@@ -143,7 +143,7 @@ final class SimulatedCluster {
                         .setDurability("Fsync")
                         .build()));
         return switch (result) {
-            case RingChange.Made made -> made.ring();
+            case RingChange.Created made -> made.ring();
             case RingChange.Refused refused -> throw new IllegalStateException(refused.toString());
         };
     }
@@ -222,12 +222,12 @@ final class SimulatedCluster {
                     new Replicas.Shared(
                             actor,
                             store,
-                            new StoreFindings(PARTITIONS, StoreListener.NONE),
+                            new StoreEventRouter(PARTITIONS, StoreListener.NONE),
                             new EpochGate(() -> current, actor.storeIdText()),
                             policies,
                             nodeHlc::newClock,
                             nodeHlc,
-                            new StampEnding(() -> current, actor.storeIdText()),
+                            new TimestampSuffix(() -> current, actor.storeIdText()),
                             new QuietReplicaEvents(),
                             true,
                             _ -> true));
@@ -311,22 +311,26 @@ final class SimulatedCluster {
         }
 
         @Override
-        public void ask(
-                String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener) {
+        public void sendRequest(
+                String storeId,
+                PeerMessage.Builder request,
+                Loop loop,
+                long deadlineNanos,
+                PeerResponseListener listener) {
             SimulatedNode to = byStoreId(storeId);
             boolean[] ended = new boolean[1];
             if (!to.up || to.unlinked) {
-                loop.post(() -> listener.failed(PeerFailure.NOT_SENT));
+                loop.post(() -> listener.onFailure(PeerFailure.NOT_SENT));
                 return;
             }
             PeerMessage message = request.setId(++ids)
                     .setDeadlineMillis((int) Math.max(1, (deadlineNanos - time.now()) / MILLIS))
                     .build();
             questions++;
-            loop.after(Math.max(0, deadlineNanos - time.now()), () -> {
+            loop.schedule(Math.max(0, deadlineNanos - time.now()), () -> {
                 if (!ended[0]) {
                     ended[0] = true;
-                    listener.failed(PeerFailure.TIMEOUT);
+                    listener.onFailure(PeerFailure.TIMEOUT);
                 }
             });
             long hlcSent = self.hlc.current();
@@ -347,7 +351,7 @@ final class SimulatedCluster {
                                     () -> loop.post(() -> {
                                         if (!ended[0] && self.life == life && self.hlc.tryObserve(hlcBack)) {
                                             ended[0] = true;
-                                            listener.heard(built);
+                                            listener.dispatch(built);
                                         }
                                     }));
                         }));
@@ -381,23 +385,27 @@ final class SimulatedCluster {
         }
 
         @Override
-        public void askInBulk(
-                String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, AnswerListener listener) {
-            ask(storeId, request, loop, deadlineNanos, listener);
+        public void sendBulkRequest(
+                String storeId,
+                PeerMessage.Builder request,
+                Loop loop,
+                long deadlineNanos,
+                PeerResponseListener listener) {
+            sendRequest(storeId, request, loop, deadlineNanos, listener);
         }
 
         @Override
-        public boolean tell(String storeId, PeerMessage.Builder message) {
+        public boolean sendOneWay(String storeId, PeerMessage.Builder message) {
             return false;
         }
 
         @Override
-        public void unreadable(String storeId, UnreadableException what) {
+        public void reportMalformed(String storeId, MalformedMessageException what) {
             unreadable.add(storeId + " " + what.getMessage());
         }
 
         @Override
-        public @Nullable String outOfStep() {
+        public @Nullable String clockSkewReason() {
             return self.outOfStep;
         }
 
@@ -407,7 +415,7 @@ final class SimulatedCluster {
         }
 
         @Override
-        public long gaveUpTo(String storeId) {
+        public long drainedEpoch(String storeId) {
             return Long.MAX_VALUE;
         }
 

@@ -88,7 +88,7 @@ final class SimulatedStore {
         }
 
         @Override
-        public void indexDamaged(int partition, RuntimeException how) {
+        public void reportIndexDamage(int partition, RuntimeException how) {
             throw how;
         }
 
@@ -100,7 +100,7 @@ final class SimulatedStore {
             if (random.nextBoolean()) {
                 done.accept(result);
             } else {
-                loop.after(random.nextInt(300_000), () -> done.accept(result));
+                loop.schedule(random.nextInt(300_000), () -> done.accept(result));
             }
         }
 
@@ -134,7 +134,7 @@ final class SimulatedStore {
         }
 
         @Override
-        public boolean forget(int partition, Key key, Location at) {
+        public boolean removeFromIndex(int partition, Key key, Location at) {
             Map<Key, Held> keys = shown.getOrDefault(partition, Map.of());
             Held held = keys.get(key);
             boolean lies = held != null && held.at().equals(at);
@@ -151,7 +151,7 @@ final class SimulatedStore {
         }
 
         @Override
-        public long copyBegun(int partition) {
+        public long lastCopyEpoch(int partition) {
             return copies.getOrDefault(partition, 0L);
         }
 
@@ -176,22 +176,22 @@ final class SimulatedStore {
         }
 
         @Override
-        public boolean suspect(int partition) {
+        public boolean isSuspect(int partition) {
             return false;
         }
 
         @Override
-        public void distrust(int partition, Loop caller, Runnable durable) {
+        public void markSuspect(int partition, Loop caller, Runnable durable) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public void clearSuspicion(int partition, Loop caller, Runnable durable) {
+        public void clearSuspect(int partition, Loop caller, Runnable durable) {
             caller.post(durable);
         }
 
         @Override
-        public void forgetsStamps() {
+        public void markWritesDiscarded() {
             throw new UnsupportedOperationException();
         }
 
@@ -206,7 +206,7 @@ final class SimulatedStore {
         }
 
         @Override
-        public long keys(int partition) {
+        public long keyCount(int partition) {
             return shown.getOrDefault(partition, Map.of()).size();
         }
     }

@@ -16,12 +16,12 @@ record ToldTrace(List<String> told) implements OperationTrace {
     }
 
     @Override
-    public void asked(String replica, Step step) {
+    public void requested(String replica, Step step) {
         told.add("asked " + replica + " " + step);
     }
 
     @Override
-    public void answered(String replica) {
+    public void responded(String replica) {
         told.add("answered " + replica);
     }
 

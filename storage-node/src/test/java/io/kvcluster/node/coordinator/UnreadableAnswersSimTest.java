@@ -82,8 +82,8 @@ class UnreadableAnswersSimTest {
         assertThat(cluster.unreadable)
                 .singleElement()
                 .asString()
-                .startsWith(
-                        cluster.nodes.get(1).storeIdText() + " invalid record of 9 bytes: form 0x6e is not that of a record");
+                .startsWith(cluster.nodes.get(1).storeIdText()
+                        + " invalid record of 9 bytes: form 0x6e is not that of a record");
     }
 
     @Test

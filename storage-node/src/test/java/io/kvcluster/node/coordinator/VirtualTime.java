@@ -75,7 +75,7 @@ final class VirtualTime {
         }
 
         @Override
-        public Timer after(long nanos, Runnable task) {
+        public Timer schedule(long nanos, Runnable task) {
             boolean[] cancelled = new boolean[1];
             at(
                     now + nanos,

@@ -29,7 +29,7 @@ public final class WeakenedCoordination {
             @Override
             public Quorum target(ConsistencyLevel level, int replicas, int reads, int writes) {
                 Quorum designed = Quorum.of(level, replicas, reads, writes);
-                return new Quorum(replicas, designed.reads(), 1, designed.question(), designed.writeBack());
+                return new Quorum(replicas, designed.reads(), 1, designed.versionQuery(), designed.writeBack());
             }
         });
     }
@@ -37,7 +37,7 @@ public final class WeakenedCoordination {
     public static Coordination withoutWriteBack(Coordination.Setup setup, OperationEvents events) {
         return new Coordination(setup, events, (level, replicas, reads, writes) -> {
             Quorum designed = Quorum.of(level, replicas, reads, writes);
-            return new Quorum(replicas, designed.reads(), designed.writes(), designed.question(), false);
+            return new Quorum(replicas, designed.reads(), designed.writes(), designed.versionQuery(), false);
         });
     }
 

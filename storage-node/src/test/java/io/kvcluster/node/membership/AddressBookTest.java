@@ -37,12 +37,12 @@ class AddressBookTest {
     }
 
     private void adopt(String... names) {
-        loop.post(() -> book.adopted(Ring.require(first(names))));
+        loop.post(() -> book.onRingAdopted(Ring.require(first(names))));
         world.runForMillis(1);
     }
 
     private void hint(Map<String, String> hints) {
-        book.hint(hints);
+        book.updateHints(hints);
         world.runForMillis(1);
     }
 
@@ -118,7 +118,7 @@ class AddressBookTest {
                         .filter(c -> c == ',')
                         .count()
                 + 1;
-        assertThat(kept).isEqualTo(AddressBook.HINTS);
+        assertThat(kept).isEqualTo(AddressBook.MAX_HINTS);
     }
 
     @Test

@@ -4,7 +4,7 @@ import static io.kvcluster.node.membership.TestRings.first;
 import static io.kvcluster.node.membership.TestRings.storeId;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.peer.LocalStore;
+import io.kvcluster.node.peer.LocalStoreInfo;
 import io.kvcluster.node.peer.PeerReport;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.SimClock;
@@ -102,7 +102,7 @@ class MembersTest {
         assertThat(members.mapping(ring, 3).hasMove()).isFalse();
     }
 
-    private static final class Self implements LocalStore {
+    private static final class Self implements LocalStoreInfo {
         @Override
         public String name() {
             return "a";
@@ -139,7 +139,7 @@ class MembersTest {
         }
 
         @Override
-        public long gaveUpTo() {
+        public long drainedEpoch() {
             return 0;
         }
     }

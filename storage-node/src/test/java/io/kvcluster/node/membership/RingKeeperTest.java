@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvcluster.node.membership.RingDecision.Adopted;
+import io.kvcluster.node.membership.RingDecision.AlreadyCurrent;
 import io.kvcluster.node.membership.RingDecision.Cause;
-import io.kvcluster.node.membership.RingDecision.Known;
 import io.kvcluster.node.membership.RingDecision.Refused;
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.FileDisk;
@@ -97,7 +97,7 @@ class RingKeeperTest {
         assertThat(decision).isInstanceOfSatisfying(Refused.class, refused -> {
             assertThat(refused.cause()).isEqualTo(cause);
             for (String word : words) {
-                assertThat(refused.why()).contains(word);
+                assertThat(refused.reason()).contains(word);
             }
         });
     }
@@ -113,11 +113,13 @@ class RingKeeperTest {
         keeper.open(Optional.of(withoutThisStore(ring)));
         world.runForMillis(1);
 
-        assertThat(heard).doesNotContain(new Membership.Member()).last().isInstanceOf(Membership.NotNamed.class);
-        assertThat(keeper.exclusion()).contains("excluded store " + identity.storeId, "PersistentVolumeClaim");
+        assertThat(heard).doesNotContain(new Membership.Member()).last().isInstanceOf(Membership.NotInRing.class);
+        assertThat(keeper.exclusionReason()).contains("excluded store " + identity.storeId, "PersistentVolumeClaim");
         assertThat(keeper.currentUnlessExcluded()).isNull();
         start(Integer.MAX_VALUE);
-        assertThat(keeper.exclusion()).as("after a restart without the file").isNotNull();
+        assertThat(keeper.exclusionReason())
+                .as("after a restart without the file")
+                .isNotNull();
     }
 
     @Test
@@ -140,7 +142,7 @@ class RingKeeperTest {
 
         assertRefused(offer(withoutThisStore(ring).table()), Cause.NOT_READY);
 
-        assertThat(keeper.membership()).isInstanceOf(Membership.NotNamed.class);
+        assertThat(keeper.membership()).isInstanceOf(Membership.NotInRing.class);
         assertThat(keeper.isSeparatedFrom(TestRings.storeId("b"))).isTrue();
     }
 
@@ -209,7 +211,7 @@ class RingKeeperTest {
         start(Integer.MAX_VALUE);
         assertThat(keeper.current().table()).isEqualTo(two);
         assertRefused(offer(first("a", "b", "c")), Cause.OLDER, "epoch 1 is older than the current epoch 2");
-        assertThat(offer(two)).isInstanceOf(Known.class);
+        assertThat(offer(two)).isInstanceOf(AlreadyCurrent.class);
     }
 
     @Test
@@ -240,14 +242,14 @@ class RingKeeperTest {
     @Test
     void aForkThatAPeerNamesInAHeartbeatIsCounted() {
         RingTable one = first("a", "b", "c");
-        keeper.observed(storeId("b"), 1, "whatever");
+        keeper.onRingReported(storeId("b"), 1, "whatever");
         world.runForMillis(1);
         assertThat(keeper.forks()).as("without a ring there is none").isZero();
         offer(one);
         for (int i = 0; i < 10; i++) {
-            keeper.observed(storeId("b"), 1, one.getHash());
-            keeper.observed(storeId("b"), 2, "newer");
-            keeper.observed(storeId("c"), 1, "another");
+            keeper.onRingReported(storeId("b"), 1, one.getHash());
+            keeper.onRingReported(storeId("b"), 2, "newer");
+            keeper.onRingReported(storeId("c"), 1, "another");
         }
         world.runForMillis(1);
         assertThat(keeper.forks()).isEqualTo(1);
@@ -274,7 +276,7 @@ class RingKeeperTest {
         assertRefused(offer(first("a", "b", "c")), Cause.NOT_NAMED, "does not list store " + storeId("z"));
         assertThat(keeper.current()).isNull();
         assertThat(identity.clusterId).isEmpty();
-        assertThat(keeper.membership()).isInstanceOf(Membership.NotNamed.class);
+        assertThat(keeper.membership()).isInstanceOf(Membership.NotInRing.class);
     }
 
     @Test
@@ -289,9 +291,9 @@ class RingKeeperTest {
         assertThat(keeper.current().epoch()).isEqualTo(2);
         assertThat(keeper.membership())
                 .isInstanceOfSatisfying(
-                        Membership.NotNamed.class,
-                        membership -> assertThat(membership.why()).contains("no longer lists"));
-        assertThat(heard).hasSize(3).last().isInstanceOf(Membership.NotNamed.class);
+                        Membership.NotInRing.class,
+                        membership -> assertThat(membership.reason()).contains("no longer lists"));
+        assertThat(heard).hasSize(3).last().isInstanceOf(Membership.NotInRing.class);
     }
 
     /** Or it would offer what it still holds to replicas of long ago, for ever. */
@@ -307,7 +309,7 @@ class RingKeeperTest {
         start(Integer.MAX_VALUE);
         assertThat(keeper.current().epoch()).isEqualTo(3);
         assertThat(offer(sealed(follow(three)))).isInstanceOf(Adopted.class);
-        assertThat(keeper.membership()).isInstanceOf(Membership.NotNamed.class);
+        assertThat(keeper.membership()).isInstanceOf(Membership.NotInRing.class);
     }
 
     /** The ring after {@code before}, without its first member: all partitions on the other two. */

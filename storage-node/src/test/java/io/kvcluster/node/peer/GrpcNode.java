@@ -1,8 +1,8 @@
 package io.kvcluster.node.peer;
 
 import io.grpc.BindableService;
+import io.kvcluster.node.peer.clock.CorrectedClock;
 import io.kvcluster.node.peer.clock.HlcObserver;
-import io.kvcluster.node.peer.clock.MembersClock;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.FileDisk;
 import io.kvcluster.node.seams.Loop;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A peer room over real gRPC with real threads; answers each read with its key. */
-final class GrpcNode implements LocalStore, RingExchange, HlcObserver, PeerRequestHandler, AutoCloseable {
+final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerRequestHandler, AutoCloseable {
     final String name;
     final SystemEnvironment environment;
     final Clock clock;
@@ -41,13 +41,13 @@ final class GrpcNode implements LocalStore, RingExchange, HlcObserver, PeerReque
                 List.of(environment.newLoop(name + "-core-0", 100_000), environment.newLoop(name + "-core-1", 100_000));
         this.room = new PeerNetwork(
                 PeerConfig.defaults(),
-                new PeerWiring(
+                new PeerContext(
                         this,
                         this,
                         this,
                         transport,
                         clock,
-                        new MembersClock(clock),
+                        new CorrectedClock(clock),
                         environment.newRandom("peer"),
                         environment.newLoop(name + "-peers", 1_000),
                         askers));
@@ -60,7 +60,7 @@ final class GrpcNode implements LocalStore, RingExchange, HlcObserver, PeerReque
     }
 
     void linkWith(GrpcNode... others) {
-        room.targets(Arrays.stream(others).map(GrpcNode::target).toList());
+        room.setTargets(Arrays.stream(others).map(GrpcNode::target).toList());
     }
 
     PeerReport report(String peer) {
@@ -82,20 +82,20 @@ final class GrpcNode implements LocalStore, RingExchange, HlcObserver, PeerReque
     CompletableFuture<String> ask(String peer, PeerMessage.Builder request, int loop, long withinMillis) {
         CompletableFuture<String> heard = new CompletableFuture<>();
         askers.get(loop)
-                .post(() -> room.ask(
+                .post(() -> room.sendRequest(
                         PeerCluster.storeIdOf(peer),
                         request,
                         askers.get(loop),
                         clock.nanos() + withinMillis * 1_000_000,
-                        new AnswerListener() {
+                        new PeerResponseListener() {
                             @Override
-                            public void answered(PeerMessage answer) {
+                            public void onResponse(PeerMessage answer) {
                                 heard.complete(
                                         answer.getReadAnswer().getRecord().toStringUtf8());
                             }
 
                             @Override
-                            public void failed(PeerFailure why) {
+                            public void onFailure(PeerFailure why) {
                                 heard.complete(why.name());
                             }
                         }));
@@ -110,7 +110,7 @@ final class GrpcNode implements LocalStore, RingExchange, HlcObserver, PeerReque
     public void handle(String fromStoreId, List<PeerMessage> requests, Responder responder) {
         if (answering) {
             askers.get(0)
-                    .post(() -> requests.forEach(request -> responder.answer(
+                    .post(() -> requests.forEach(request -> responder.respond(
                             request.hasWriteRequest() ? PeerBench.written(request) : PeerCluster.answerTo(request))));
         }
     }
@@ -131,7 +131,7 @@ final class GrpcNode implements LocalStore, RingExchange, HlcObserver, PeerReque
     }
 
     @Override
-    public void agreed(long hlc) {}
+    public void recordAgreed(long hlc) {}
 
     @Override
     public @Nullable RingTable table() {
@@ -139,10 +139,10 @@ final class GrpcNode implements LocalStore, RingExchange, HlcObserver, PeerReque
     }
 
     @Override
-    public void offered(String fromStoreId, RingTable ring) {}
+    public void onRingReceived(String fromStoreId, RingTable ring) {}
 
     @Override
-    public void observed(String storeId, long epoch, String hash) {}
+    public void onRingReported(String storeId, long epoch, String hash) {}
 
     @Override
     public String name() {
@@ -180,7 +180,7 @@ final class GrpcNode implements LocalStore, RingExchange, HlcObserver, PeerReque
     }
 
     @Override
-    public long gaveUpTo() {
+    public long drainedEpoch() {
         return 0;
     }
 

@@ -92,7 +92,7 @@ class GrpcPeersIT {
         dialler.connect("localhost", false, new Transport.Listener<>() {
             @Override
             public void opened(Transport.Link<PeerFrame> link) {
-                remote.set(link.presentAddress());
+                remote.set(link.resolvedAddress());
                 link.close("seen");
             }
 
@@ -137,7 +137,7 @@ class GrpcPeersIT {
         linkAll();
         b.answering = false;
         CompletableFuture<String> inFlight = a.ask("b", PeerCluster.read("k"), 0, 30_000);
-        await().until(() -> a.room.counters().messagesSent.sum() > 0 && a.room.queued() == 0);
+        await().until(() -> a.room.counters().messagesSent.sum() > 0 && a.room.queuedMessages() == 0);
         nodes.remove(b);
         b.close();
         assertThat(inFlight.get(5, TimeUnit.SECONDS)).isIn("LOST", "NOT_SENT");
@@ -168,7 +168,7 @@ class GrpcPeersIT {
         GrpcNode b = node("b", "127.0.0.1", 1);
         b.clusterId = "cluster-2";
         a.linkWith(b);
-        await().untilAsserted(() -> assertThat(a.report("b").trouble())
+        await().untilAsserted(() -> assertThat(a.report("b").linkError())
                 .contains("a belongs to cluster id cluster-1, but b belongs to cluster-2"));
         assertThat(a.askAndWait("b", "k")).isEqualTo("NOT_SENT");
     }
@@ -180,20 +180,20 @@ class GrpcPeersIT {
         PeerTarget target = b.target();
         nodes.remove(b);
         b.close();
-        a.room.targets(List.of(target));
-        await().untilAsserted(() -> assertThat(a.report("b").trouble())
+        a.room.setTargets(List.of(target));
+        await().untilAsserted(() -> assertThat(a.report("b").linkError())
                 .contains(target.addresses().getFirst())
                 .contains("UNAVAILABLE"));
-        a.room.targets(List.of(new PeerTarget(target.storeId(), "b", List.of("no-such-host.invalid"), 1)));
-        await().untilAsserted(() -> assertThat(a.report("b").trouble()).contains("no-such-host.invalid"));
+        a.room.setTargets(List.of(new PeerTarget(target.storeId(), "b", List.of("no-such-host.invalid"), 1)));
+        await().untilAsserted(() -> assertThat(a.report("b").linkError()).contains("no-such-host.invalid"));
     }
 
     @Test
     void addressesThatAreNoneAreSaidInWordsAndHurtNobody() throws Exception {
         GrpcNode a = node("a", "127.0.0.1", 1);
         for (String address : List.of("host:99999", "two words", "host:port", "a_b:1:2", "[::1", "-")) {
-            a.room.targets(List.of(new PeerTarget(PeerCluster.storeIdOf("b"), "b", List.of(address), 1)));
-            await().untilAsserted(() -> assertThat(a.report("b").trouble()).contains(address));
+            a.room.setTargets(List.of(new PeerTarget(PeerCluster.storeIdOf("b"), "b", List.of(address), 1)));
+            await().untilAsserted(() -> assertThat(a.report("b").linkError()).contains(address));
         }
         GrpcNode c = node("c", "127.0.0.1", 1);
         a.linkWith(c);
@@ -206,9 +206,9 @@ class GrpcPeersIT {
         try (EventLoops loops = new EventLoops("early", 1, Throwable::printStackTrace);
                 GrpcTransport early = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops)) {
             early.start(List.of());
-            a.room.targets(
+            a.room.setTargets(
                     List.of(new PeerTarget(PeerCluster.storeIdOf("b"), "b", List.of("127.0.0.1:" + early.port()), 1)));
-            await().untilAsserted(() -> assertThat(a.report("b").trouble()).contains("still recovering"));
+            await().untilAsserted(() -> assertThat(a.report("b").linkError()).contains("still recovering"));
         }
     }
 }

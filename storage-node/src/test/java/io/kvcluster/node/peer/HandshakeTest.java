@@ -34,7 +34,7 @@ class HandshakeTest {
         b.clusterId = "cluster-2";
         cluster.linkAll();
         cluster.world.runForMillis(100);
-        assertThat(cluster.get("a").report("b").trouble()).contains("cluster-2");
+        assertThat(cluster.get("a").report("b").linkError()).contains("cluster-2");
         cluster.world.runUntil("no link is left but for a moment", 1_000, () -> cluster.network.open() == 0);
     }
 
@@ -68,9 +68,9 @@ class HandshakeTest {
     void anIncarnationBelowTheRingsIsRefusedBeforeAnythingWasHeard() {
         Node a = cluster.startNode("a", "a", 1);
         cluster.startNode("b", "b", 2);
-        a.room.targets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 5)));
+        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 5)));
         cluster.world.runForMillis(200);
-        assertThat(a.report("b").trouble()).contains("decreased from 5 to 2");
+        assertThat(a.report("b").linkError()).contains("decreased from 5 to 2");
     }
 
     @Test
@@ -91,7 +91,7 @@ class HandshakeTest {
         cluster.get("b").durableLsn = 1;
         cluster.world.runForMillis(600);
         assertThat(cluster.get("a").isLinkedWith(cluster.get("b"))).isFalse();
-        assertThat(cluster.get("a").report("b").trouble()).contains("decreased from");
+        assertThat(cluster.get("a").report("b").linkError()).contains("decreased from");
     }
 
     /** As at a join: a heartbeat is queued already when Hello is said again before it, and what has become durable meanwhile is told first. */
@@ -108,7 +108,7 @@ class HandshakeTest {
             cluster.world.runForMillis(100);
         }
 
-        assertThat(b.room.counters().hellosRefused.sum()).isZero();
+        assertThat(b.room.counters().hellosRejected.sum()).isZero();
         assertThat(b.room.counters().linksClosed.sum()).isEqualTo(closed);
         assertThat(b.isLinkedWith(cluster.get("a"))).isTrue();
     }
@@ -116,23 +116,23 @@ class HandshakeTest {
     @Test
     void whileALinkIsOpenAStoreIsJudgedByWhatItHadShownAGreetingAgo() {
         StoreProgress progress = new StoreProgress(10, 0);
-        progress.told(1, 100, 1);
-        assertThat(progress.least(false, 2)).isEqualTo(new Handshake.Known(1, 100));
-        assertThat(progress.least(true, 2)).isEqualTo(new Handshake.Known(1, 0));
-        progress.told(1, 200, 15);
-        assertThat(progress.least(true, 24)).isEqualTo(new Handshake.Known(1, 0));
-        assertThat(progress.least(true, 25)).isEqualTo(new Handshake.Known(1, 100));
-        assertThat(progress.least(true, 35)).isEqualTo(new Handshake.Known(1, 200));
-        assertThat(progress.least(false, 35)).isEqualTo(new Handshake.Known(1, 200));
+        progress.update(1, 100, 1);
+        assertThat(progress.minimum(false, 2)).isEqualTo(new Handshake.Progress(1, 100));
+        assertThat(progress.minimum(true, 2)).isEqualTo(new Handshake.Progress(1, 0));
+        progress.update(1, 200, 15);
+        assertThat(progress.minimum(true, 24)).isEqualTo(new Handshake.Progress(1, 0));
+        assertThat(progress.minimum(true, 25)).isEqualTo(new Handshake.Progress(1, 100));
+        assertThat(progress.minimum(true, 35)).isEqualTo(new Handshake.Progress(1, 200));
+        assertThat(progress.minimum(false, 35)).isEqualTo(new Handshake.Progress(1, 200));
     }
 
     @Test
     void whoeverAnswersAtTheAddressOfAnotherStoreIsRefused() {
         Node a = cluster.startNode("a", "a", 1);
         cluster.startNode("c", "b", 1);
-        a.room.targets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
+        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
         cluster.world.runForMillis(200);
-        assertThat(a.report("b").trouble()).contains("at this address, but reached store " + storeIdOf("c"));
+        assertThat(a.report("b").linkError()).contains("at this address, but reached store " + storeIdOf("c"));
     }
 
     /** As long as the ring still names the store that it replaced, that one is dialled at its address. */
@@ -140,7 +140,7 @@ class HandshakeTest {
     void aStoreThatTookAnothersPlaceKeepsItsLinkWhileTheOtherIsDialled() {
         Node a = cluster.startNode("a", "a", 1);
         Node successor = cluster.startNode("c", "b", 1);
-        a.room.targets(List.of(
+        a.room.setTargets(List.of(
                 new PeerTarget(storeIdOf("c"), "c", List.of("b"), 1),
                 new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
         cluster.world.runUntil("they are linked", 1_000, () -> a.isLinkedWith(successor));
@@ -151,7 +151,7 @@ class HandshakeTest {
         }
         cluster.world.runForMillis(1_000);
 
-        assertThat(a.report("b").trouble()).contains("at this address, but reached store " + storeIdOf("c"));
+        assertThat(a.report("b").linkError()).contains("at this address, but reached store " + storeIdOf("c"));
         assertThat(asked).allSatisfy(one -> assertThat(one.heard).hasSize(1));
         assertThat(asked.stream().flatMap(one -> one.heard.stream())).doesNotContain("LOST", "NOT_SENT", "TIMEOUT");
         assertThat(a.room.counters().linksClosed.sum()).isZero();
@@ -160,9 +160,9 @@ class HandshakeTest {
     @Test
     void aStoreThatDialsItselfIsRefused() {
         Node a = cluster.startNode("a", "a", 1);
-        a.room.targets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("a"), 1)));
+        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("a"), 1)));
         cluster.world.runForMillis(200);
-        assertThat(a.report("b").trouble()).contains("dialled itself");
+        assertThat(a.report("b").linkError()).contains("dialled itself");
     }
 
     @Test
@@ -199,8 +199,8 @@ class HandshakeTest {
             strangers.add(new Stranger(cluster.network.join("x" + i), frame(hello)));
         }
         cluster.world.runForMillis(100);
-        assertThat(strangers.stream().filter(one -> one.welcome)).hasSize(Links.STRANGERS);
-        assertThat(cluster.get("a").room.reports()).hasSize(Links.STRANGERS);
+        assertThat(strangers.stream().filter(one -> one.welcome)).hasSize(LinkManager.MAX_NON_MEMBERS);
+        assertThat(cluster.get("a").room.reports()).hasSize(LinkManager.MAX_NON_MEMBERS);
         strangers.forEach(one -> one.link.close("bye"));
         cluster.world.runForMillis(100);
         assertThat(cluster.get("a").room.reports()).isEmpty();
@@ -210,7 +210,7 @@ class HandshakeTest {
     void linksThatSayNothingAreBounded() {
         cluster.start("a");
         List<Stranger> strangers = new ArrayList<>();
-        for (int i = 0; i < PendingLinks.LIMIT + 10; i++) {
+        for (int i = 0; i < PendingLinks.MAX_HANDSHAKES + 10; i++) {
             strangers.add(new Stranger(cluster.network.join("x" + i), null));
         }
         cluster.world.runForMillis(100);
@@ -242,7 +242,7 @@ class HandshakeTest {
         cluster.linkAll();
         cluster.world.runForMillis(500);
         assertThat(a.isLinkedWith(cluster.get("b"))).isFalse();
-        assertThat(a.report("b").trouble()).contains("CLOCK_SKEW");
+        assertThat(a.report("b").linkError()).contains("CLOCK_SKEW");
         cluster.get("b").clock.offsetMillis(1_500);
         cluster.settled();
         assertThat(a.room.isUp(storeIdOf("b"))).isTrue();
@@ -252,10 +252,10 @@ class HandshakeTest {
         cluster.linkAll();
         cluster.world.runForMillis(500);
         assertThat(cluster.get(asked).isLinkedWith(cluster.get(of))).isFalse();
-        assertThat(cluster.get(asked).room.counters().hellosRefused.sum()
-                        + cluster.get(of).room.counters().hellosRefused.sum())
+        assertThat(cluster.get(asked).room.counters().hellosRejected.sum()
+                        + cluster.get(of).room.counters().hellosRejected.sum())
                 .isPositive();
-        return cluster.get(asked).report(of).trouble();
+        return cluster.get(asked).report(of).linkError();
     }
 
     private static Hello.Builder hello() {

@@ -45,7 +45,7 @@ class LivenessTest {
         assertThat(a.report("b").sinceMillis())
                 .as("since does not move while DOWN")
                 .isEqualTo(down);
-        assertThat(a.report("b").lastHeardMillis()).isBetween(down - 2_200, down - 1_990);
+        assertThat(a.report("b").lastReceivedMillis()).isBetween(down - 2_200, down - 1_990);
     }
 
     @Test
@@ -53,11 +53,11 @@ class LivenessTest {
         cluster.start("a");
         Node a = cluster.get("a");
         cluster.world.runForMillis(1_000);
-        a.room.targets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("nowhere"), 1)));
+        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("nowhere"), 1)));
         cluster.world.runForMillis(1_000);
         PeerReport report = a.report("b");
         assertThat(report.up()).isFalse();
-        assertThat(report.lastHeardMillis()).isZero();
+        assertThat(report.lastReceivedMillis()).isZero();
         assertThat(report.sinceMillis()).isEqualTo(SimClock.START_MILLIS + 1_000);
         assertThat(report.address()).isEmpty();
     }
@@ -92,7 +92,7 @@ class LivenessTest {
         Asked asked = new Asked(from.askers.getFirst());
         from.askers
                 .getFirst()
-                .post(() -> from.room.askInBulk(
+                .post(() -> from.room.sendBulkRequest(
                         storeIdOf(to),
                         PeerCluster.read(key),
                         from.askers.getFirst(),
@@ -107,7 +107,7 @@ class LivenessTest {
         Node a = cluster.get("a");
         cluster.network.partition("a", "b");
         cluster.world.runForMillis(4_700);
-        assertThat(a.report("b").trouble()).contains("silent for 4");
+        assertThat(a.report("b").linkError()).contains("silent for 4");
         cluster.network.heal("a", "b");
         cluster.world.runUntil("UP again", 5_000, () -> a.room.isUp(storeIdOf("b")));
         cluster.settled();
@@ -125,7 +125,7 @@ class LivenessTest {
         cluster.world.runUntil("DOWN", 2_200, () -> !cluster.get("a").room.isUp(storeIdOf("b")));
         cluster.world.runForMillis(30_000);
         Node b = cluster.startNode("b", "b", 2);
-        b.room.targets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
+        b.room.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
         cluster.world.runUntil("UP", 2_000, () -> cluster.get("a").room.isUp(storeIdOf("b")));
         cluster.world.runUntil(
                 "UP at c, who dials", 2_100, () -> cluster.get("c").room.isUp(storeIdOf("b")));
@@ -146,14 +146,14 @@ class LivenessTest {
     void upToWhichRingAPeerGaveUpWhatItLeftNeverGoesBack() {
         cluster.start("a", "b").settled();
         Node a = cluster.get("a");
-        assertThat(a.room.gaveUpTo(storeIdOf("b"))).isZero();
+        assertThat(a.room.drainedEpoch(storeIdOf("b"))).isZero();
         cluster.get("b").gaveUpTo = 7;
         cluster.world.runForMillis(1_000);
-        assertThat(a.room.gaveUpTo(storeIdOf("b"))).isEqualTo(7);
+        assertThat(a.room.drainedEpoch(storeIdOf("b"))).isEqualTo(7);
         cluster.get("b").gaveUpTo = 0;
         cluster.world.runForMillis(1_000);
-        assertThat(a.room.gaveUpTo(storeIdOf("b"))).isEqualTo(7);
-        assertThat(a.room.gaveUpTo("a stranger")).isZero();
+        assertThat(a.room.drainedEpoch(storeIdOf("b"))).isEqualTo(7);
+        assertThat(a.room.drainedEpoch("a stranger")).isZero();
     }
 
     @Test
@@ -189,7 +189,7 @@ class LivenessTest {
                 .setId(5)
                 .setForwardRequest(io.kvcluster.proto.peer.ForwardRequest.newBuilder())
                 .build();
-        assertThat(Refusals.of(forward, PeerStatus.PEER_CLOCK_SKEW, null)).satisfies(answer -> {
+        assertThat(PeerRejections.of(forward, PeerStatus.PEER_CLOCK_SKEW, null)).satisfies(answer -> {
             assertThat(answer.getId()).isEqualTo(5);
             assertThat(answer.getForwardAnswer().getFailure().getReason())
                     .isEqualTo(io.kvcluster.proto.kv.Reason.CLOCK_SKEW);

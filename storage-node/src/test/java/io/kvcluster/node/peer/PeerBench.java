@@ -79,16 +79,20 @@ final class PeerBench {
                 .setWriteRequest(WriteRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("key-000000000001"))
                         .setRecord(ByteString.copyFrom(new byte[valueBytes])));
-        from.room.ask(
-                PeerCluster.storeIdOf("b"), write, loop, from.clock.nanos() + 5_000_000_000L, new AnswerListener() {
+        from.room.sendRequest(
+                PeerCluster.storeIdOf("b"),
+                write,
+                loop,
+                from.clock.nanos() + 5_000_000_000L,
+                new PeerResponseListener() {
                     @Override
-                    public void answered(PeerMessage answer) {
+                    public void onResponse(PeerMessage answer) {
                         answered.increment();
                         askAgain(loop);
                     }
 
                     @Override
-                    public void failed(PeerFailure why) {
+                    public void onFailure(PeerFailure why) {
                         failed.increment();
                         loop.post(() -> askAgain(loop));
                     }

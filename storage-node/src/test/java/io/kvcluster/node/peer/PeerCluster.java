@@ -1,7 +1,7 @@
 package io.kvcluster.node.peer;
 
+import io.kvcluster.node.peer.clock.CorrectedClock;
 import io.kvcluster.node.peer.clock.HlcObserver;
-import io.kvcluster.node.peer.clock.MembersClock;
 import io.kvcluster.node.seams.SimClock;
 import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.seams.SimNetwork;
@@ -51,7 +51,7 @@ public final class PeerCluster {
         List<PeerTarget> targets = nodes.values().stream()
                 .map(node -> new PeerTarget(node.storeId, node.name, List.of(node.address), 1))
                 .toList();
-        nodes.values().forEach(node -> node.room.targets(targets));
+        nodes.values().forEach(node -> node.room.setTargets(targets));
     }
 
     public PeerCluster settled() {
@@ -94,7 +94,7 @@ public final class PeerCluster {
     }
 
     /** One node: answers each read with its key as the record. */
-    public final class Node implements LocalStore, RingExchange, HlcObserver, PeerRequestHandler {
+    public final class Node implements LocalStoreInfo, RingSource, HlcObserver, PeerRequestHandler {
         final String name;
         final String storeId;
         final String address;
@@ -106,7 +106,7 @@ public final class PeerCluster {
         final Tap tap;
         public final PeerNetwork room;
         /** What its stamps follow, were they not as wrong as its clock here: see {@link #current}. */
-        public final MembersClock time = new MembersClock(clock);
+        public final CorrectedClock time = new CorrectedClock(clock);
 
         long agreed;
 
@@ -139,7 +139,7 @@ public final class PeerCluster {
             this.tap = new Tap(transport);
             this.room = new PeerNetwork(
                     config,
-                    new PeerWiring(
+                    new PeerContext(
                             this,
                             this,
                             this,
@@ -168,7 +168,7 @@ public final class PeerCluster {
         Asked ask(String peer, PeerMessage.Builder request, int loop, long withinMillis) {
             Asked asked = new Asked(askers.get(loop));
             askers.get(loop)
-                    .post(() -> room.ask(
+                    .post(() -> room.sendRequest(
                             storeIdOf(peer),
                             request,
                             askers.get(loop),
@@ -200,7 +200,7 @@ public final class PeerCluster {
             requestBatches.add(batch.size());
             for (PeerMessage request : batch) {
                 if (answering && request.getId() != 0) {
-                    askers.get(0).after(thinksMillis * 1_000_000, () -> responder.answer(answerTo(request)));
+                    askers.get(0).schedule(thinksMillis * 1_000_000, () -> responder.respond(answerTo(request)));
                 }
             }
         }
@@ -221,7 +221,7 @@ public final class PeerCluster {
         }
 
         @Override
-        public void agreed(long hlc) {
+        public void recordAgreed(long hlc) {
             agreed = Math.max(agreed, hlc);
         }
 
@@ -231,7 +231,7 @@ public final class PeerCluster {
         }
 
         @Override
-        public void offered(String fromStoreId, RingTable table) {
+        public void onRingReceived(String fromStoreId, RingTable table) {
             offeredRings.add(fromStoreId + "@" + table.getEpoch());
             if (ring == null || table.getEpoch() > ring.getEpoch()) {
                 ring = table;
@@ -239,7 +239,7 @@ public final class PeerCluster {
         }
 
         @Override
-        public void observed(String from, long epoch, String hash) {
+        public void onRingReported(String from, long epoch, String hash) {
             observedRings.add(from + "@" + epoch + "#" + hash);
         }
 
@@ -280,7 +280,7 @@ public final class PeerCluster {
         }
 
         @Override
-        public long gaveUpTo() {
+        public long drainedEpoch() {
             return gaveUpTo;
         }
     }
@@ -294,7 +294,7 @@ public final class PeerCluster {
     }
 
     /** Hears one outcome, and counts how often. */
-    static final class Asked implements AnswerListener {
+    static final class Asked implements PeerResponseListener {
         private final SimLoop loop;
         final List<String> heard = new ArrayList<>();
 
@@ -303,12 +303,12 @@ public final class PeerCluster {
         }
 
         @Override
-        public void answered(PeerMessage answer) {
+        public void onResponse(PeerMessage answer) {
             add(answer.getReadAnswer().getRecord().toStringUtf8());
         }
 
         @Override
-        public void failed(PeerFailure why) {
+        public void onFailure(PeerFailure why) {
             add(why.name());
         }
 

@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 class PeerConfigTest {
     @Test
     void whatDependsOnTheTimeUntilAPeerIsDownFollowsIt() {
-        assertThat(PeerConfig.suspecting(Duration.ofSeconds(2))).isEqualTo(PeerConfig.defaults());
-        PeerConfig hasty = PeerConfig.suspecting(Duration.ofMillis(500));
+        assertThat(PeerConfig.withSuspectAfter(Duration.ofSeconds(2))).isEqualTo(PeerConfig.defaults());
+        PeerConfig hasty = PeerConfig.withSuspectAfter(Duration.ofMillis(500));
         assertThat(hasty.heartbeat()).isEqualTo(Duration.ofMillis(125));
-        PeerConfig patient = PeerConfig.suspecting(Duration.ofMinutes(10));
+        PeerConfig patient = PeerConfig.withSuspectAfter(Duration.ofMinutes(10));
         assertThat(patient.heartbeat()).isEqualTo(PeerConfig.defaults().heartbeat());
         assertThat(patient.silentAfter()).isGreaterThan(patient.suspectAfter());
     }

@@ -103,7 +103,7 @@ class PeerNetworkTest {
     void whatIsAskedOnALinkBeforeItsHelloHasLeftIsAnswered() {
         Node accepts = cluster.startNode("a", "a", 1);
         Node dials = cluster.startNode("b", "b", 1);
-        dials.room.targets(List.of(new PeerTarget(accepts.storeId, "a", List.of("a"), 1)));
+        dials.room.setTargets(List.of(new PeerTarget(accepts.storeId, "a", List.of("a"), 1)));
         cluster.world.runUntil("it is accepted", 1_000, () -> accepts.isLinkedWith(dials));
         accepts.io.pause();
         Asked asked = accepts.ask("b", read("k"), 0, 3_000);
@@ -203,7 +203,7 @@ class PeerNetworkTest {
             @Override
             public void closed(String why) {}
         });
-        dials.room.targets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
+        dials.room.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
         cluster.world.runForMillis(50);
         return dials;
     }
@@ -275,8 +275,8 @@ class PeerNetworkTest {
                 asked.stream().filter(one -> one.heard.contains("NOT_SENT")).count();
         // 16 frames of one message each fill the link's window, 10 wait.
         assertThat(refused).isEqualTo(60 - 26);
-        assertThat(a.room.counters().asksNotSent.sum()).isEqualTo(refused);
-        assertThat(a.room.queued()).isEqualTo(10);
+        assertThat(a.room.counters().requestsNotSent.sum()).isEqualTo(refused);
+        assertThat(a.room.queuedMessages()).isEqualTo(10);
         cluster.world.runForMillis(1_100);
         assertThat(asked.stream().filter(one -> one.heard.equals(List.of("TIMEOUT"))))
                 .hasSize(26);
@@ -310,7 +310,7 @@ class PeerNetworkTest {
         Asked next = cluster.get("a").ask("b", read("next"), 0, 200);
         b.handle(storeIdOf("a"), List.of(), answer -> {});
         PeerMessage stale = b.requests.getFirst();
-        b.room.tell(storeIdOf("a"), PeerCluster.answerTo(stale));
+        b.room.sendOneWay(storeIdOf("a"), PeerCluster.answerTo(stale));
         cluster.world.runForMillis(50);
         assertThat(asked.heard).containsExactly("TIMEOUT");
         assertThat(next.heard).containsExactly("next");
@@ -373,7 +373,7 @@ class PeerNetworkTest {
     void theSideThatDialledDialsAgainEachTimeItsLinkBreaks() {
         cluster.startNode("b", "b", 1);
         Node a = cluster.startNode("a", "a", 1);
-        a.room.targets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
+        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b"), 1)));
         for (int i = 1; i <= 5; i++) {
             cluster.settled();
             assertThat(a.tap.dialled).hasSize(i);
@@ -387,13 +387,13 @@ class PeerNetworkTest {
     void waitsBetweenDialsGrowAndStayBounded() {
         cluster.start("a");
         Node a = cluster.get("a");
-        a.room.targets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("nowhere"), 1)));
+        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("nowhere"), 1)));
         cluster.world.runForMillis(2_000);
         int early = a.tap.dialled.size();
         assertThat(early).isBetween(4, 10);
         cluster.world.runForMillis(60_000);
         assertThat(a.tap.dialled.size() - early).isBetween(30, 60);
-        assertThat(a.report("b").trouble()).contains("connection refused");
+        assertThat(a.report("b").linkError()).contains("connection refused");
     }
 
     @Test
@@ -401,7 +401,7 @@ class PeerNetworkTest {
         cluster.start("a");
         cluster.startNode("b", "b-now", 1);
         Node a = cluster.get("a");
-        a.room.targets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b-hint", "b-ring", "b-now"), 1)));
+        a.room.setTargets(List.of(new PeerTarget(storeIdOf("b"), "b", List.of("b-hint", "b-ring", "b-now"), 1)));
         cluster.world.runUntil("linked", 2_000, () -> a.isLinkedWith(cluster.get("b")));
         assertThat(a.tap.dialled).containsExactly("b-hint", "b-ring", "b-now");
         assertThat(a.report("b").address()).isEqualTo("b-now");
@@ -415,7 +415,7 @@ class PeerNetworkTest {
         cluster.world.runForMillis(10);
         cluster.nodes.remove("b");
         Node b = cluster.startNode("b", "b-new", 2);
-        b.room.targets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
+        b.room.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
         cluster.world.runUntil(
                 "the new link",
                 2_000,
@@ -452,7 +452,7 @@ class PeerNetworkTest {
         String peer = node.name.equals("a") ? "b" : "a";
         node.askers
                 .get(0)
-                .post(() -> node.room.askInBulk(
+                .post(() -> node.room.sendBulkRequest(
                         storeIdOf(peer), read(key), node.askers.get(0), cluster.world.nanos() + 1_000_000_000L, asked));
         return asked;
     }
@@ -460,13 +460,14 @@ class PeerNetworkTest {
     @Test
     void tellsAreCarriedWithoutAnAnswer() {
         cluster.start("a", "b").settled();
-        assertThat(cluster.get("a").room.tell(storeIdOf("b"), read("note").setId(99)))
+        assertThat(cluster.get("a").room.sendOneWay(storeIdOf("b"), read("note").setId(99)))
                 .isTrue();
         cluster.world.runForMillis(50);
         assertThat(cluster.get("b").requests)
                 .singleElement()
                 .satisfies(message -> assertThat(message.getId()).isZero());
-        assertThat(cluster.get("a").room.tell(storeIdOf("z"), read("note"))).isFalse();
+        assertThat(cluster.get("a").room.sendOneWay(storeIdOf("z"), read("note")))
+                .isFalse();
     }
 
     @Test
@@ -477,7 +478,7 @@ class PeerNetworkTest {
         Asked before = cluster.get("a").ask("b", "before");
         cluster.world.runForMillis(20);
         List<String> left = new ArrayList<>();
-        b.room.leave(() -> left.add("alone"));
+        b.room.beginGracefulShutdown(() -> left.add("alone"));
         cluster.world.runForMillis(20);
         Asked after = cluster.get("a").ask("b", "after");
         cluster.world.runForMillis(50);
@@ -493,7 +494,7 @@ class PeerNetworkTest {
         cluster.start("a", "b").settled();
         cluster.get("a").pause();
         List<String> left = new ArrayList<>();
-        cluster.get("b").room.leave(() -> left.add("alone"));
+        cluster.get("b").room.beginGracefulShutdown(() -> left.add("alone"));
         cluster.world.runForMillis(1_100);
         assertThat(left).containsExactly("alone");
     }
@@ -552,6 +553,6 @@ class PeerNetworkTest {
                 Math.min(frameBytes, all.bulkFrameBytes()),
                 queueMessages,
                 queueBytes,
-                all.asksPerLoop());
+                all.maxPendingRequestsPerLoop());
     }
 }

@@ -39,8 +39,8 @@ class RequestTableTest {
                         "a", new SimClock(world), () -> ring, List.copyOf(loops), cluster.startNode("a", "a", 1).room),
                 PARTITIONS,
                 () -> overloaded++));
-        table.onPartition(BodyCase.READ_REQUEST, this::serve);
-        table.onNode(BodyCase.KEYS_QUESTION, this::serve);
+        table.registerPartitionService(BodyCase.READ_REQUEST, this::serve);
+        table.registerNodeService(BodyCase.KEYS_QUESTION, this::serve);
     }
 
     private static Ring firstRing() {
@@ -51,15 +51,15 @@ class RequestTableTest {
                 .setConflictResolution("LastWriterWins")
                 .setDurability("Fsync")
                 .build();
-        return ((RingChange.Made) RingChange.first(new RingChange.First(
+        return ((RingChange.Created) RingChange.first(new RingChange.InitialRing(
                         "test", "00000000-0000-4000-8000-000000000001", members, 1, 1, 1, PARTITIONS, defaults)))
                 .ring();
     }
 
-    private void serve(PeerRequest request) throws UnreadableException {
+    private void serve(PeerRequest request) throws MalformedMessageException {
         ByteString key = request.message().getReadRequest().getKey();
         if (key.size() > 1) {
-            Received.key(ByteString.EMPTY);
+            PeerValueDecoder.key(ByteString.EMPTY);
         }
         String where = loops.get(0).isCurrent() ? "core-0" : loops.get(1).isCurrent() ? "core-1" : "at once";
         served.add(request.partition() + " " + where);
@@ -169,23 +169,23 @@ class RequestTableTest {
 
     @Test
     void aRefusalBringsTheNewerRing() {
-        PeerMessage refusal = Refusals.of(read(0).build(), PeerStatus.PEER_WRONG_EPOCH, ring.table())
+        PeerMessage refusal = PeerRejections.of(read(0).build(), PeerStatus.PEER_WRONG_EPOCH, ring.table())
                 .build();
         assertThat(refusal.getId()).isEqualTo(7);
         assertThat(refusal.getRefusal()).isEqualTo(PeerStatus.PEER_WRONG_EPOCH);
-        assertThat(Refusals.newerRing(refusal)).isEqualTo(ring.table());
+        assertThat(PeerRejections.newerRing(refusal)).isEqualTo(ring.table());
     }
 
     /** Which looks for the status, and for the ring, in the answer to its request. */
     @Test
     void anEarlierReleaseIsRefusedInItsOwnForm() {
         PeerMessage earlier = read(0).clearDeadlineMillis().build();
-        PeerMessage refusal =
-                Refusals.of(earlier, PeerStatus.PEER_WRONG_EPOCH, ring.table()).build();
+        PeerMessage refusal = PeerRejections.of(earlier, PeerStatus.PEER_WRONG_EPOCH, ring.table())
+                .build();
         assertThat(refusal.getReadAnswer().getStatus()).isEqualTo(PeerStatus.PEER_WRONG_EPOCH);
         assertThat(refusal.getReadAnswer().getRing()).isEqualTo(ring.table());
-        assertThat(Refusals.status(refusal)).isEqualTo(PeerStatus.PEER_WRONG_EPOCH);
-        assertThat(Refusals.newerRing(refusal)).isEqualTo(ring.table());
+        assertThat(PeerRejections.status(refusal)).isEqualTo(PeerStatus.PEER_WRONG_EPOCH);
+        assertThat(PeerRejections.newerRing(refusal)).isEqualTo(ring.table());
     }
 
     /** By this rule a node knows answers from requests. */

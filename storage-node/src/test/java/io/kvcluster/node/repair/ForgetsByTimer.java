@@ -1,7 +1,7 @@
 package io.kvcluster.node.repair;
 
-import io.kvcluster.node.NodeRules;
-import io.kvcluster.node.replica.RepairSide;
+import io.kvcluster.node.NodeComponents;
+import io.kvcluster.node.replica.RepairableReplica;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordsAround;
@@ -14,16 +14,16 @@ public final class ForgetsByTimer extends RecordsAround {
     private static final long TIMER_NANOS = 200_000_000;
     private static final int ROWS = 1_000;
 
-    public static final NodeRules RULES = new NodeRules() {
+    public static final NodeComponents RULES = new NodeComponents() {
         @Override
         public RecordStore records(Store store) {
             return new ForgetsByTimer(store);
         }
 
         @Override
-        public Repair repair(RepairSetup setup, RepairEvents events) {
-            collectForEver(setup.sides());
-            return new Repair(setup, events);
+        public RepairManager repair(RepairContext setup, RepairEvents events) {
+            collectForEver(setup.replicas());
+            return new RepairManager(setup, events);
         }
     };
 
@@ -32,13 +32,13 @@ public final class ForgetsByTimer extends RecordsAround {
     }
 
     /** Somebody looks, again and again. */
-    public static void collectForEver(List<RepairSide> sides) {
+    public static void collectForEver(List<RepairableReplica> sides) {
         sides.forEach(side -> side.loop().post(() -> collectAgain(side)));
     }
 
-    private static void collectAgain(RepairSide side) {
+    private static void collectAgain(RepairableReplica side) {
         side.collect(Optional.empty(), ROWS);
-        side.loop().after(TIMER_NANOS, () -> collectAgain(side));
+        side.loop().schedule(TIMER_NANOS, () -> collectAgain(side));
     }
 
     @Override
@@ -47,7 +47,7 @@ public final class ForgetsByTimer extends RecordsAround {
     }
 
     @Override
-    public void distrust(int partition, Loop caller, Runnable durable) {
+    public void markSuspect(int partition, Loop caller, Runnable durable) {
         // with the watermark of this fault every replica looks passed
         caller.post(() -> {});
     }

@@ -1,7 +1,7 @@
 package io.kvcluster.node.repair;
 
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.NodeCore;
-import io.kvcluster.node.NodeRules;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -53,8 +53,8 @@ final class RepairCluster {
     final List<Machine> machines = new ArrayList<>();
     final Counts counts = new Counts();
     RepairConfig config = RepairConfigs.QUICK;
-    HintBounds hints = HintBounds.USUAL;
-    NodeRules rules = NodeRules.DESIGNED;
+    HintBounds hints = HintBounds.DEFAULT;
+    NodeComponents rules = NodeComponents.PRODUCTION;
     long cacheBytes = 4 << 20;
     private @Nullable Ring ring;
 
@@ -71,7 +71,7 @@ final class RepairCluster {
                 .map(machine -> new RingChange.NewMember(
                         machine.name, machine.storeId(), 1, machine.name, "zone-" + machine.name))
                 .toList();
-        RingChange.Result first = RingChange.first(new RingChange.First(
+        RingChange.Result first = RingChange.first(new RingChange.InitialRing(
                 "test",
                 "00000000-0000-4000-8000-000000000001",
                 members,
@@ -84,7 +84,7 @@ final class RepairCluster {
                         .setConflictResolution("LastWriterWins")
                         .setDurability("Fsync")
                         .build()));
-        Ring made = ((RingChange.Made) first).ring();
+        Ring made = ((RingChange.Created) first).ring();
         ring = made;
         machines.forEach(machine -> machine.core().keeper().offer(made.table(), "the test", decision -> {}));
         world.runUntil(
@@ -108,8 +108,7 @@ final class RepairCluster {
         private List<SimLoop> loops = List.of();
         private String storeId = "";
 
-        @Nullable
-        NodeCore core;
+        @Nullable NodeCore core;
 
         Machine(String name) {
             this.name = name;
@@ -123,7 +122,7 @@ final class RepairCluster {
             Environment environment = new MachineEnvironment(this, name + "#" + lives, mine);
             try {
                 NodeCore made = new NodeCore(
-                        new NodeCore.World(environment, IndexFactory.heap(), network.join(name)),
+                        new NodeCore.Dependencies(environment, IndexFactory.heap(), network.join(name)),
                         new NodeCore.Settings(
                                 name,
                                 name,
@@ -140,7 +139,7 @@ final class RepairCluster {
                                         1,
                                         4_096,
                                         hints,
-                                        CompactionBounds.USUAL),
+                                        CompactionBounds.DEFAULT),
                                 PeerConfig.defaults(),
                                 OperationSettings.DEFAULT,
                                 config,
@@ -184,7 +183,7 @@ final class RepairCluster {
 
         List<Long> roots() {
             return core().replicas().stream()
-                    .map(replica -> replica.repair().treeReady()
+                    .map(replica -> replica.repair().isTreeReady()
                             ? replica.repair().tree().root()
                             : -1)
                     .toList();
@@ -339,7 +338,7 @@ final class RepairCluster {
         }
 
         @Override
-        public double processorLoad() {
+        public double cpuLoad() {
             return 0;
         }
 
@@ -361,7 +360,7 @@ final class RepairCluster {
 
     /** What repair told, over all nodes and lives. */
     static final class Counts implements RepairEvents {
-        final Map<ExchangeEnd, Integer> exchanges = new TreeMap<>();
+        final Map<SessionOutcome, Integer> exchanges = new TreeMap<>();
         int hintsStored;
         int hintsReplayed;
         int hintsDropped;
@@ -390,7 +389,7 @@ final class RepairCluster {
         }
 
         @Override
-        public void exchangeEnded(ExchangeEnd end) {
+        public void sessionEnded(SessionOutcome end) {
             exchanges.merge(end, 1, Integer::sum);
         }
 
@@ -400,7 +399,7 @@ final class RepairCluster {
         }
 
         @Override
-        public void bytesMoved(int moved) {
+        public void bytesTransferred(int moved) {
             bytes += moved;
         }
 

@@ -3,14 +3,14 @@ package io.kvcluster.node.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvcluster.node.NodeRules;
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContexts;
 import io.kvcluster.node.repair.RepairCluster.Machine;
-import io.kvcluster.node.repair.RepairEvents.ExchangeEnd;
+import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
 import io.kvcluster.node.storage.hints.HintBounds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -57,7 +57,7 @@ class RepairSimTest {
         cluster.world.runForMillis(2_000);
         assertThat(cluster.counts.bytes - bytesBefore).isLessThanOrEqualTo(missed * 3 / 2);
         assertThat(cluster.counts.keysRepaired - keysBefore).isEqualTo(200);
-        assertThat(cluster.counts.exchanges).containsKey(ExchangeEnd.REPAIRED);
+        assertThat(cluster.counts.exchanges).containsKey(SessionOutcome.REPAIRED);
     }
 
     /** Writes at strong wait for such a copy. */
@@ -79,7 +79,7 @@ class RepairSimTest {
         cluster.world.runForMillis(150); // it follows the ring, and has no links yet
         int last = RepairCluster.PARTITIONS - 1;
         if (wanted) {
-            away.core().repair().bring(last, cluster.machine(0).storeId());
+            away.core().repair().requestStateTransfer(last, cluster.machine(0).storeId());
         }
         cluster.world.runUntil(
                 "the last partition is equal",
@@ -132,20 +132,20 @@ class RepairSimTest {
     /** Nobody restarts, so that nothing but the hints tells what was missed. */
     @Test
     void aHintThatIsDroppedIsNoticed() {
-        assertThat(equalAfterAPartition(NodeRules.DESIGNED)).isTrue();
-        NodeRules dropsHints = new NodeRules() {
+        assertThat(equalAfterAPartition(NodeComponents.PRODUCTION)).isTrue();
+        NodeComponents dropsHints = new NodeComponents() {
             @Override
-            public Repair repair(RepairSetup setup, RepairEvents events) {
-                return new Repair(setup, events) {
+            public RepairManager repair(RepairContext setup, RepairEvents events) {
+                return new RepairManager(setup, events) {
                     @Override
-                    public void missed(int partition, Key key, byte[] record, long hlc, String storeId) {}
+                    public void storeHint(int partition, Key key, byte[] record, long hlc, String storeId) {}
                 };
             }
         };
         assertThat(equalAfterAPartition(dropsHints)).isFalse();
     }
 
-    private static boolean equalAfterAPartition(NodeRules rules) {
+    private static boolean equalAfterAPartition(NodeComponents rules) {
         RepairCluster cluster = new RepairCluster(4, 3);
         cluster.rules = rules;
         cluster.start();
@@ -178,7 +178,7 @@ class RepairSimTest {
 
     @Test
     void aReplicaThatIsDownHoldsTombstonesBackAndBringsNothingBack() {
-        RepairCluster cluster = deletedWhileAway(NodeRules.DESIGNED);
+        RepairCluster cluster = deletedWhileAway(NodeComponents.PRODUCTION);
         assertThat(cluster.counts.collected).isZero();
         cluster.machine(2).boot();
         cluster.world.runUntil("tombstones go", 120_000, () -> cluster.counts.collected == 3);
@@ -195,7 +195,7 @@ class RepairSimTest {
     }
 
     /** A key that all have is deleted while one is away for a minute. */
-    private static RepairCluster deletedWhileAway(NodeRules rules) {
+    private static RepairCluster deletedWhileAway(NodeComponents rules) {
         RepairCluster cluster = new RepairCluster(6, 3);
         cluster.rules = rules;
         cluster.config = RepairConfigs.with(Duration.ofSeconds(5), Duration.ofSeconds(20));
@@ -331,7 +331,7 @@ class RepairSimTest {
         assertThat(cluster.counts.scrubbed).isEqualTo(300);
         assertThat(cluster.counts.scrubbedDamaged).isEqualTo(2);
         assertThat(scrub(damaged).done()).isEqualTo(RepairCluster.PARTITIONS);
-        assertThat(scrub(damaged).left()).isZero();
+        assertThat(scrub(damaged).remaining()).isZero();
 
         damaged.core().repair().repairNow(partition -> true, true);
         cluster.world.runUntil("all is read again", 20_000, () -> cluster.counts.scrubbed == 600);
@@ -376,7 +376,7 @@ class RepairSimTest {
         long began = cluster.world.nanos();
         machine.core().repair().repairNow(partition -> true, true);
         cluster.world.runForMillis(1_000);
-        assertThat(scrub(machine).left()).isPositive();
+        assertThat(scrub(machine).remaining()).isPositive();
         machine.core().repair().cancel();
         cluster.world.runUntil("it ends", 2_000, () -> scrub(machine).endedMillis() > 0);
         assertThat(scrub(machine).done()).isLessThan(RepairCluster.PARTITIONS);
@@ -400,7 +400,7 @@ class RepairSimTest {
         assertThat(described(cluster, machine))
                 .hasSize(RepairCluster.PARTITIONS)
                 .allSatisfy(partition -> {
-                    assertThat(partition.tree()).isTrue();
+                    assertThat(partition.treeReady()).isTrue();
                     assertThat(partition.root())
                             .isEqualTo(cluster.machine(0).roots().get(partition.partition()));
                     assertThat(partition.pairs()).hasSize(2);
@@ -443,7 +443,7 @@ class RepairSimTest {
                     replica.repair().raiseRepairedUpTo(replica.repair().now() - (2_000L << 16), () -> {});
                     replica.repair()
                             .loop()
-                            .after(1_000_000_000, () -> replica.repair().collect(java.util.Optional.empty(), 1_000));
+                            .schedule(1_000_000_000, () -> replica.repair().collect(java.util.Optional.empty(), 1_000));
                 });
             }
         }

@@ -60,7 +60,7 @@ class PartitionReplicaTest {
         }
 
         @Override
-        public Timer after(long nanos, Runnable task) {
+        public Timer schedule(long nanos, Runnable task) {
             tasks.add(task);
             return () -> tasks.remove(task);
         }
@@ -76,12 +76,12 @@ class PartitionReplicaTest {
         }
     }
 
-    private static final class Told implements ReadListener, StampListener {
+    private static final class Told implements ReadListener, CoordinatedWriteListener {
         final List<String> heard = new ArrayList<>();
         KeyRecord stamped = KeyRecord.EMPTY;
 
         @Override
-        public void held(Held held) {
+        public void onRecord(RecordView held) {
             byte[] encoded = held.encoded();
             heard.add(
                     encoded == null
@@ -90,7 +90,7 @@ class PartitionReplicaTest {
         }
 
         @Override
-        public void stamped(KeyRecord record, byte[] encoded) {
+        public void versionAssigned(KeyRecord record, byte[] encoded) {
             stamped = record;
             heard.add("stamped");
         }
@@ -122,7 +122,7 @@ class PartitionReplicaTest {
     private final PartitionReplica replica = replica();
 
     private PartitionReplica replica() {
-        StampSource stamps = new StampSource() {
+        TimestampSource stamps = new TimestampSource() {
             @Override
             public void whenReady(long floor, Runnable then) {
                 if (stampsLeft > 0) {
@@ -178,10 +178,10 @@ class PartitionReplicaTest {
             }
         };
         return new PartitionReplica(
-                new StoreFindings(1, 64, StoreListener.NONE).copy(0, store, loop, events),
+                new StoreEventRouter(1, 64, StoreListener.NONE).storageOf(0, store, loop, events),
                 SELF,
                 new EpochGate(() -> ring, STORE),
-                new Merging(() -> policy, stamps, events),
+                new MergeRules(() -> policy, stamps, events),
                 stamps,
                 events,
                 new LargeReads(),
@@ -193,7 +193,7 @@ class PartitionReplicaTest {
         List<RingChange.NewMember> members = IntStream.rangeClosed(1, 3)
                 .mapToObj(i -> new RingChange.NewMember("n" + i, "000000000000000" + i, 1, "n" + i, ""))
                 .toList();
-        Ring first = ((RingChange.Made) RingChange.first(new RingChange.First(
+        Ring first = ((RingChange.Created) RingChange.first(new RingChange.InitialRing(
                         "c",
                         "00000000-0000-4000-8000-000000000001",
                         members,
@@ -245,7 +245,7 @@ class PartitionReplicaTest {
 
     private Told put(String value, Context context) {
         Told told = new Told();
-        replica.stamp(KEY, new ClientWrite(bytes(value), context, Expiry.NEVER, Context.EMPTY), 1, told);
+        replica.coordinateWrite(KEY, new ClientWrite(bytes(value), context, Expiry.NEVER, Context.EMPTY), 1, told);
         return told;
     }
 
@@ -257,14 +257,14 @@ class PartitionReplicaTest {
 
     private Told putExpiring(String value, long ttlMillis) {
         Told told = new Told();
-        replica.stamp(
+        replica.coordinateWrite(
                 KEY, new ClientWrite(bytes(value), Context.EMPTY, new Expiry(ttlMillis, 0), Context.EMPTY), 1, told);
         return told;
     }
 
     private Told putAbove(String value, Context found) {
         Told told = new Told();
-        replica.stamp(KEY, new ClientWrite(bytes(value), Context.EMPTY, Expiry.NEVER, found), 1, told);
+        replica.coordinateWrite(KEY, new ClientWrite(bytes(value), Context.EMPTY, Expiry.NEVER, found), 1, told);
         return told;
     }
 
@@ -308,12 +308,12 @@ class PartitionReplicaTest {
         loop.runAll();
         Told known = new Told();
         Context seen = Context.of(new Dot(500, OTHER));
-        replica.stamp(KEY, new ClientWrite(bytes("b"), seen, Expiry.NEVER, Context.EMPTY, seen), 1, known);
+        replica.coordinateWrite(KEY, new ClientWrite(bytes("b"), seen, Expiry.NEVER, Context.EMPTY, seen), 1, known);
         loop.runAll();
         assertThat(known.heard).containsExactly("stamped", "durable");
         Told unknown = new Told();
         Context more = Context.of(new Dot(501, OTHER));
-        replica.stamp(KEY, new ClientWrite(bytes("c"), more, Expiry.NEVER, Context.EMPTY, more), 1, unknown);
+        replica.coordinateWrite(KEY, new ClientWrite(bytes("c"), more, Expiry.NEVER, Context.EMPTY, more), 1, unknown);
         assertThat(unknown.heard).containsExactly("BAD_CONTEXT");
     }
 
@@ -393,7 +393,7 @@ class PartitionReplicaTest {
     void aQuestionWaitsForTheVersionThatWasNewestWhenItCame() {
         write(record(5, "a"), 1);
         List<Long> answers = new ArrayList<>();
-        replica.question(KEY, 1, dot -> answers.add(dot == null ? 0 : dot.hlc()), why -> answers.add(-1L));
+        replica.queryVersion(KEY, 1, dot -> answers.add(dot == null ? 0 : dot.hlc()), why -> answers.add(-1L));
         write(record(9, "b"), 1);
         loop.tasks.poll().run();
         assertThat(answers).containsExactly(5L);
@@ -513,8 +513,8 @@ class PartitionReplicaTest {
     @Test
     void clientsAreRefusedWhenTheDiskRefusedTooManyStampedVersions() {
         store.refusingLater = Optional.of(Refusal.DISK_FULL);
-        for (int i = 0; i < KeyChanges.MAX_OWED; i++) {
-            replica.stamp(
+        for (int i = 0; i < KeyChanges.MAX_FAILED_WRITES; i++) {
+            replica.coordinateWrite(
                     Key.of("key " + i),
                     new ClientWrite(bytes("v"), Context.EMPTY, Expiry.NEVER, Context.EMPTY),
                     1,
@@ -554,7 +554,7 @@ class PartitionReplicaTest {
         loop.runAll();
         assertThat(begun).containsExactly(true);
         assertThat(replica.repair().keys()).isZero();
-        assertThat(replica.repair().copyBegun()).isEqualTo(2);
+        assertThat(replica.repair().copyEpoch()).isEqualTo(2);
 
         Told taken = write(record(6, "b"), 2);
         loop.runAll();
@@ -594,7 +594,7 @@ class PartitionReplicaTest {
         assertThat(written.heard).containsExactly("durable");
         assertThat(read().heard).containsExactly("CANNOT_SAY");
         List<Refusal> refusals = new ArrayList<>();
-        replica.question(KEY, 1, dot -> {}, refusals::add);
+        replica.queryVersion(KEY, 1, dot -> {}, refusals::add);
         assertThat(refusals).containsExactly(Refusal.CANNOT_SAY);
     }
 
@@ -691,7 +691,7 @@ class PartitionReplicaTest {
 
     private Told mergeGivenUp(KeyRecord record) {
         Told told = new Told();
-        replica.mergeGivenUp(KEY, record, RecordCodec.encode(record), 1, told);
+        replica.mergeFromReplacedMember(KEY, record, RecordCodec.encode(record), 1, told);
         loop.runAll();
         return told;
     }
@@ -795,7 +795,7 @@ class PartitionReplicaTest {
     void theTreeFollowsWhatIsDurable() {
         write(record(5, "a"), 1);
         loop.runAll();
-        assertThat(replica.repair().growTree(1_000)).isTrue();
+        assertThat(replica.repair().buildTree(1_000)).isTrue();
         long before = replica.repair().tree().root();
         write(record(7, "b"), 1);
         assertThat(replica.repair().tree().root()).isEqualTo(before);
@@ -812,7 +812,7 @@ class PartitionReplicaTest {
         KeyRecord gone = new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.tombstone(dot)), Context.of(dot));
         write(gone, 1);
         loop.runAll();
-        replica.repair().growTree(1_000);
+        replica.repair().buildTree(1_000);
         assertThat(replica.repair().tombstones()).isEqualTo(1);
         repaired(19);
         assertThat(replica.repair().collect(Optional.empty(), 100).keys()).isZero();
@@ -870,11 +870,11 @@ class PartitionReplicaTest {
         policy = ConflictPolicy.SIBLINGS;
         KeyRecord one = record(5, "a");
         KeyRecord other = recordOf(THIRD, 6, "b");
-        KeyRecord both = replica.repair().join(one, other);
+        KeyRecord both = replica.repair().mergeRecords(one, other);
         write(both, 1);
         loop.runAll();
         assertThat(restore(one, 0)).containsExactly("CANNOT_SAY");
-        assertThat(restore(replica.repair().join(one, other), 0)).containsExactly("restored");
+        assertThat(restore(replica.repair().mergeRecords(one, other), 0)).containsExactly("restored");
         Told read = read();
         loop.runAll();
         assertThat(read.heard).containsExactly("values b,a");
@@ -924,15 +924,15 @@ class PartitionReplicaTest {
         loop.runAll();
         Told told = new Told();
         replica.read(KEY, 1, Integer.MAX_VALUE, told);
-        replica.question(KEY, 1, dot -> told.heard.add("dot"), told::refused);
+        replica.queryVersion(KEY, 1, dot -> told.heard.add("dot"), told::refused);
         replica.write(KEY, record, encoded, 1, told);
-        assertThat(replica.repair().growTree(10)).isFalse();
+        assertThat(replica.repair().buildTree(10)).isFalse();
         assertThat(told.heard).containsExactly("RECOVERING", "RECOVERING", "RECOVERING");
 
         store.append(0, KEY, RecordCodec.encode(record.meta()), encoded, 5, result -> {});
         loop.runAll();
         store.rebuilt(0);
-        replica.question(KEY, 1, dot -> told.heard.add("dot"), told::refused);
+        replica.queryVersion(KEY, 1, dot -> told.heard.add("dot"), told::refused);
         assertThat(told.heard).endsWith("dot");
     }
 
@@ -966,28 +966,28 @@ class PartitionReplicaTest {
 
     @Test
     void aKeyWithAnUncommittedRaftEntryIsReportedAsFencedWithoutAFence() {
-        replica.group().follow(new GroupSide.Ahead() {
+        replica.stateMachine().attach(new RaftStateMachine.UnstoredEntries() {
             @Override
             public boolean has(Key key) {
                 return key.equals(KEY);
             }
 
             @Override
-            public Held committed(Key key) {
+            public RecordView committed(Key key) {
                 return null;
             }
 
             @Override
-            public void each(BiConsumer<Key, RecordMeta> record) {}
+            public void forEach(BiConsumer<Key, RecordMeta> record) {}
         });
 
-        assertThat(replica.ownership(KEY, Held.NOTHING)).isEqualTo(KeyOwnership.FENCED);
-        assertThat(replica.ownership(Key.of("another"), Held.NOTHING)).isEqualTo(KeyOwnership.LEADERLESS);
+        assertThat(replica.ownership(KEY, RecordView.ABSENT)).isEqualTo(KeyOwnership.FENCED);
+        assertThat(replica.ownership(Key.of("another"), RecordView.ABSENT)).isEqualTo(KeyOwnership.LEADERLESS);
     }
 
     @Test
     void aFencedKeyRefusesTheWriteBackOfARead() {
-        replica.group().fence(KEY, 1, new Told());
+        replica.stateMachine().fence(KEY, 1, new Told());
         loop.runAll();
         KeyRecord record = record(5_000, "a");
         Told writtenBack = new Told();

@@ -43,7 +43,7 @@ class ResolversTest {
         }
 
         @Override
-        public Timer after(long nanos, Runnable task) {
+        public Timer schedule(long nanos, Runnable task) {
             assertThat(nanos).isEqualTo(Limits.RESOLVER_MILLIS * 1_000_000L);
             timers.add(task);
             return () -> timers.remove(task);

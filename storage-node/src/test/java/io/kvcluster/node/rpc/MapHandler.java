@@ -22,7 +22,7 @@ import java.util.function.Function;
 
 /** A store that is a map: what room rpc hands commands to in its tests. Can be told to answer otherwise, later, or never. */
 public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
-    public static final Outcome.Service SERVICE = new Outcome.Service("demo-0", ConsistencyLevel.QUORUM, 2, 7);
+    public static final Outcome.ServingInfo SERVICE = new Outcome.ServingInfo("demo-0", ConsistencyLevel.QUORUM, 2, 7);
 
     public final Map<Key, byte[]> values = new ConcurrentHashMap<>();
     public final Queue<Command> seen = new ConcurrentLinkedQueue<>();
@@ -37,9 +37,9 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
 
     /** All keys are in partition 0; this node has no copy of the others. */
     @Override
-    public void list(KeyLister.Question question, Consumer<KeyLister.Answer> done) {
+    public void list(KeyLister.Query question, Consumer<KeyLister.Result> done) {
         if (question.partition() > 0) {
-            done.accept(new KeyLister.Answer.Refused(new Outcome.NotApplied(Reason.NOT_A_REPLICA, false, "no copy")));
+            done.accept(new KeyLister.Result.Refused(new Outcome.NotApplied(Reason.NOT_A_REPLICA, false, "no copy")));
             return;
         }
         List<Key> following = values.keySet().stream()
@@ -49,7 +49,7 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
                                         key.bytes(), question.after().get().bytes())
                                 > 0)
                 .toList();
-        done.accept(new KeyLister.Answer.Page(
+        done.accept(new KeyLister.Result.Page(
                 following.subList(0, Math.min(question.limit(), following.size())),
                 List.of(),
                 following.size() <= question.limit(),
@@ -59,7 +59,7 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
 
     /** A page ends where its limit does, as if a deleted key followed. */
     @Override
-    public void find(KeyFinder.Question question, Consumer<KeyFinder.Answer> done) {
+    public void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
         List<Key> found = values.keySet().stream()
                 .sorted()
                 .filter(key -> Arrays.equals(Arrays.copyOf(key.bytes(), question.prefix().length), question.prefix()))
@@ -67,7 +67,7 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
                         || key.compareTo(question.after().get()) > 0)
                 .limit(question.limit())
                 .toList();
-        done.accept(new KeyFinder.Answer.Page(
+        done.accept(new KeyFinder.Result.Page(
                 found, found.size() < question.limit() ? Optional.empty() : Optional.of(found.getLast()), 7));
     }
 

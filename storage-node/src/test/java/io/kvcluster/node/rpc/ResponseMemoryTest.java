@@ -27,9 +27,9 @@ class ResponseMemoryTest {
 
     @Test
     void responsesThatAreTakenOneAfterTheOtherMayBeMuchMoreThanTheMemory() {
-        ResponseMemory.Client client = memory.client(() -> cut.add("client"));
+        ResponseMemory.Client client = memory.registerClient(() -> cut.add("client"));
         for (int i = 0; i < 1_000; i++) {
-            assertThat(client.take(MIB)).isTrue();
+            assertThat(client.tryReserve(MIB)).isTrue();
             client.release(MIB);
         }
         assertThat(memory.used()).isZero();
@@ -38,49 +38,49 @@ class ResponseMemoryTest {
 
     @Test
     void largeResponsesAreRefusedBeforeSmallOnes() {
-        ResponseMemory.Client slow = memory.client(() -> cut.add("slow"));
+        ResponseMemory.Client slow = memory.registerClient(() -> cut.add("slow"));
         for (int i = 0; i < 12; i++) {
-            assertThat(slow.take(MIB)).as("answer " + i).isTrue();
+            assertThat(slow.tryReserve(MIB)).as("answer " + i).isTrue();
         }
-        ResponseMemory.Client other = memory.client(() -> cut.add("other"));
-        assertThat(other.take(MIB)).isFalse();
-        assertThat(other.take(1_000)).isTrue();
-        assertThat(memory.refused()).isEqualTo(1);
+        ResponseMemory.Client other = memory.registerClient(() -> cut.add("other"));
+        assertThat(other.tryReserve(MIB)).isFalse();
+        assertThat(other.tryReserve(1_000)).isTrue();
+        assertThat(memory.rejections()).isEqualTo(1);
         assertThat(cut).as("nobody was slow for long").isEmpty();
     }
 
     @Test
     void clientsThatTookNothingForASecondAreDisconnectedWhenHalfOfTheMemoryIsUsed() {
-        ResponseMemory.Client slow = memory.client(() -> cut.add("slow"));
-        ResponseMemory.Client steady = memory.client(() -> cut.add("steady"));
-        ResponseMemory.Client idle = memory.client(() -> cut.add("idle"));
+        ResponseMemory.Client slow = memory.registerClient(() -> cut.add("slow"));
+        ResponseMemory.Client steady = memory.registerClient(() -> cut.add("steady"));
+        ResponseMemory.Client idle = memory.registerClient(() -> cut.add("idle"));
         for (int i = 0; i < 6; i++) {
-            slow.take(MIB);
-            steady.take(MIB / 4);
+            slow.tryReserve(MIB);
+            steady.tryReserve(MIB / 4);
         }
         later(900);
         steady.release(MIB / 4);
         later(200);
         assertThat(cut).isEmpty();
-        idle.take(MIB);
+        idle.tryReserve(MIB);
         assertThat(cut).containsExactly("slow");
     }
 
     @Test
     void theMemoryOfADisconnectedClientIsFreeAgain() {
-        ResponseMemory.Client slow = memory.client(() -> cut.add("slow"));
-        while (slow.take(MIB)) {}
+        ResponseMemory.Client slow = memory.registerClient(() -> cut.add("slow"));
+        while (slow.tryReserve(MIB)) {}
         slow.release(12 * MIB);
-        slow.leave();
+        slow.unregister();
         assertThat(memory.used()).isZero();
-        assertThat(memory.client(() -> {}).take(MIB)).isTrue();
+        assertThat(memory.registerClient(() -> {}).tryReserve(MIB)).isTrue();
     }
 
     @Test
     void responsesToWritesAreNeverRefused() {
-        ResponseMemory.Client client = memory.client(() -> {});
-        while (client.take(1_000)) {}
-        client.takeAnyway(1_000);
+        ResponseMemory.Client client = memory.registerClient(() -> {});
+        while (client.tryReserve(1_000)) {}
+        client.forceReserve(1_000);
         assertThat(memory.used()).isGreaterThan(16 * MIB - 1_000);
     }
 

@@ -1,7 +1,7 @@
 package io.kvcluster.node.rpc;
 
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.rpc.grpc.ClientServer;
+import io.kvcluster.node.rpc.grpc.GrpcApiServer;
 import io.kvcluster.node.rpc.http.HttpOrigins;
 import io.kvcluster.node.rpc.http.HttpServer;
 import io.kvcluster.node.seams.Clock;
@@ -63,7 +63,7 @@ public final class RpcFixture implements AutoCloseable {
 
     public volatile HealthView.Health health = new HealthView.Health(NodeStatus.Phase.SERVING, "");
     private final EventLoops eventLoops = new EventLoops("client-io", 1, Throwable::printStackTrace);
-    public final ClientServer grpc;
+    public final GrpcApiServer grpc;
     public final HttpServer http;
 
     public RpcFixture() throws Exception {
@@ -80,7 +80,7 @@ public final class RpcFixture implements AutoCloseable {
                 () -> health,
                 accept -> new MetricsView.Page("text/plain", ("accept=" + accept).getBytes(StandardCharsets.UTF_8)));
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        grpc = ClientServer.start(ListenAddresses.of(free), eventLoops, backend, new FixedRepair(), CLOCK, limits);
+        grpc = GrpcApiServer.start(ListenAddresses.of(free), eventLoops, backend, new FixedRepair(), CLOCK, limits);
         http = HttpServer.start(
                 ListenAddresses.of(free), backend, CLOCK, limits, new HttpOrigins(Set.of("https://shop.example")));
     }
@@ -107,7 +107,7 @@ public final class RpcFixture implements AutoCloseable {
     /** Has partitions 0 and 1. */
     private static final class FixedRepair implements RepairAccess {
         @Override
-        public RepairResponse ask(RepairRequest request) {
+        public RepairResponse startRepair(RepairRequest request) {
             return request.getPartitionsList().stream().allMatch(partition -> partition < 2)
                     ? RepairResponse.newBuilder().setPartitions(2).build()
                     : RepairResponse.newBuilder()
@@ -116,7 +116,7 @@ public final class RpcFixture implements AutoCloseable {
         }
 
         @Override
-        public void tell(GetRepairRequest request, Consumer<GetRepairResponse> done) {
+        public void getRepair(GetRepairRequest request, Consumer<GetRepairResponse> done) {
             GetRepairResponse.Builder response = GetRepairResponse.newBuilder().setNode("demo-0");
             if (request.getWithPartitions()) {
                 response.addPartitions(PartitionRepair.newBuilder().setPartition(1));

@@ -32,7 +32,7 @@ class NetworkLoopTest {
         loop.post(() -> {
             for (int millis : new int[] {150, 1, 70, 15}) {
                 long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-                loop.after(TimeUnit.MILLISECONDS.toNanos(millis), () -> {
+                loop.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> {
                     order.add(millis);
                     if (System.nanoTime() - due < 0) {
                         early.add(due - System.nanoTime());
@@ -51,13 +51,13 @@ class NetworkLoopTest {
         List<String> ran = new ArrayList<>();
         CountDownLatch done = new CountDownLatch(1);
         loop.post(() -> {
-            Loop.Timer first = loop.after(TimeUnit.MILLISECONDS.toNanos(30), () -> ran.add("first"));
-            Loop.Timer soon = loop.after(TimeUnit.MILLISECONDS.toNanos(2), () -> ran.add("soon"));
-            Loop.Timer kept = loop.after(TimeUnit.MILLISECONDS.toNanos(30), () -> ran.add("kept"));
+            Loop.Timer first = loop.schedule(TimeUnit.MILLISECONDS.toNanos(30), () -> ran.add("first"));
+            Loop.Timer soon = loop.schedule(TimeUnit.MILLISECONDS.toNanos(2), () -> ran.add("soon"));
+            Loop.Timer kept = loop.schedule(TimeUnit.MILLISECONDS.toNanos(30), () -> ran.add("kept"));
             first.cancel();
             first.cancel();
             soon.cancel();
-            loop.after(TimeUnit.MILLISECONDS.toNanos(100), () -> {
+            loop.schedule(TimeUnit.MILLISECONDS.toNanos(100), () -> {
                 kept.cancel();
                 done.countDown();
             });

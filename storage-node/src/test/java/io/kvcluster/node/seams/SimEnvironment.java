@@ -68,7 +68,7 @@ public final class SimEnvironment implements Environment {
     }
 
     @Override
-    public double processorLoad() {
+    public double cpuLoad() {
         return world.seed() < FIRST_BUSY_SEED || loads.nextInt(3) == 0 ? 0 : 1;
     }
 

@@ -102,7 +102,7 @@ public final class SimLoop implements Loop {
     }
 
     @Override
-    public Timer after(long nanos, Runnable task) {
+    public Timer schedule(long nanos, Runnable task) {
         boolean[] cancelled = new boolean[1];
         world.at(worldNanos.applyAsLong(nanos), () -> {
             if (!cancelled[0]) {

@@ -141,7 +141,7 @@ public final class SimulatedEnvironment implements Environment {
     }
 
     @Override
-    public double processorLoad() {
+    public double cpuLoad() {
         return processorLoad;
     }
 
@@ -196,7 +196,7 @@ public final class SimulatedEnvironment implements Environment {
         }
 
         @Override
-        public Timer after(long delay, Runnable task) {
+        public Timer schedule(long delay, Runnable task) {
             Due due = new Due(this, nanos + Math.max(0, delay), timersMade++, task);
             timers.add(due);
             return () -> due.cancelled = true;

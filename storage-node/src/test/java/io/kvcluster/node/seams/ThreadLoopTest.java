@@ -111,17 +111,18 @@ class ThreadLoopTest {
         List<Integer> ran = Collections.synchronizedList(new ArrayList<>());
         CountDownLatch done = new CountDownLatch(1);
         loop.post(() -> {
-            loop.after(TimeUnit.MILLISECONDS.toNanos(30), () -> {
+            loop.schedule(TimeUnit.MILLISECONDS.toNanos(30), () -> {
                 ran.add(3);
                 done.countDown();
             });
-            loop.after(TimeUnit.MILLISECONDS.toNanos(10), () -> ran.add(1));
-            loop.after(TimeUnit.MILLISECONDS.toNanos(10), () -> ran.add(2));
-            Loop.Timer cancelled = loop.after(TimeUnit.MILLISECONDS.toNanos(20), () -> ran.add(99));
+            loop.schedule(TimeUnit.MILLISECONDS.toNanos(10), () -> ran.add(1));
+            loop.schedule(TimeUnit.MILLISECONDS.toNanos(10), () -> ran.add(2));
+            Loop.Timer cancelled = loop.schedule(TimeUnit.MILLISECONDS.toNanos(20), () -> ran.add(99));
             cancelled.cancel();
             cancelled.cancel();
             for (int i = 0; i < 5_000; i++) {
-                loop.after(TimeUnit.SECONDS.toNanos(3_600), () -> ran.add(99)).cancel();
+                loop.schedule(TimeUnit.SECONDS.toNanos(3_600), () -> ran.add(99))
+                        .cancel();
             }
         });
         await(done);
@@ -131,7 +132,7 @@ class ThreadLoopTest {
     @Test
     void aTimerFromAnotherThreadRunsOnTheLoop() throws Exception {
         CountDownLatch ran = new CountDownLatch(1);
-        loop.after(1_000, () -> {
+        loop.schedule(1_000, () -> {
             assertThat(loop.isCurrent()).isTrue();
             ran.countDown();
         });

@@ -25,7 +25,7 @@ class AcknowledgedKeysListedTest {
         put(leader, ConsistencyLevel.QUORUM);
 
         for (SimMachine machine : script.cluster.machines) {
-            KeyLister.Answer.Page page = (KeyLister.Answer.Page) probe(machine).listKeys();
+            KeyLister.Result.Page page = (KeyLister.Result.Page) probe(machine).listKeys();
             assertThat(page.keys()).as(machine.name).containsExactly(key);
             assertThat(page.source().leader()).as(machine.name).isEqualTo(machine.equals(leader));
         }
@@ -39,10 +39,10 @@ class AcknowledgedKeysListedTest {
         leader.boot();
         script.await("the store is open", () -> leader.core() != null);
 
-        List<KeyLister.Answer> answers =
+        List<KeyLister.Result> answers =
                 IntStream.range(0, 10).mapToObj(_ -> probe(leader).listKeys()).toList();
 
-        assertThat(answers).hasOnlyElementsOfType(KeyLister.Answer.Refused.class);
+        assertThat(answers).hasOnlyElementsOfType(KeyLister.Result.Refused.class);
     }
 
     @Test
@@ -55,7 +55,7 @@ class AcknowledgedKeysListedTest {
         script.await("it is incomplete", () -> probe(follower).core().groups().isIncomplete(PARTITION));
         probe(follower).clearSuspicion();
 
-        assertThat(probe(follower).listKeys()).isInstanceOf(KeyLister.Answer.Refused.class);
+        assertThat(probe(follower).listKeys()).isInstanceOf(KeyLister.Result.Refused.class);
     }
 
     @Test
@@ -67,8 +67,8 @@ class AcknowledgedKeysListedTest {
 
         assertThat(probe(followers.getFirst()).search(key))
                 .isInstanceOfSatisfying(
-                        KeyFinder.Answer.Refused.class,
-                        refused -> assertThat(refused.why().reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS));
+                        KeyFinder.Result.Refused.class,
+                        refused -> assertThat(refused.error().reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS));
     }
 
     @Test
@@ -80,7 +80,7 @@ class AcknowledgedKeysListedTest {
 
         assertThat(probe(followers.getFirst()).search(key))
                 .isInstanceOfSatisfying(
-                        KeyFinder.Answer.Page.class,
+                        KeyFinder.Result.Page.class,
                         page -> assertThat(page.keys()).containsExactly(key));
     }
 

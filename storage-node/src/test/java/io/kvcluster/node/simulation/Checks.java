@@ -1,7 +1,7 @@
 package io.kvcluster.node.simulation;
 
 import io.kvcluster.history.History;
-import io.kvcluster.history.HistoryJudge;
+import io.kvcluster.history.HistoryChecker;
 import io.kvcluster.history.Linearizability;
 import io.kvcluster.history.NoInventedValues;
 import io.kvcluster.history.Verdict;
@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /** Decides from what clients saw whether every level kept its promise. The first violation is the answer. */
 final class Checks {
-    private static final HistoryJudge REGISTERS = new HistoryJudge(new NoInventedValues(), new Linearizability());
-    private static final HistoryJudge VALUES = new HistoryJudge(new NoInventedValues());
+    private static final HistoryChecker REGISTERS = new HistoryChecker(new NoInventedValues(), new Linearizability());
+    private static final HistoryChecker VALUES = new HistoryChecker(new NoInventedValues());
 
     private final List<SimOperation> operations;
     private final Set<String> damaged;
@@ -65,9 +65,9 @@ final class Checks {
         };
     }
 
-    private static KeyCheck judged(HistoryJudge judge) {
+    private static KeyCheck judged(HistoryChecker judge) {
         return operations -> {
-            HistoryJudge.Judgement judgement = judge.judge(new History(
+            HistoryChecker.CheckResults judgement = judge.check(new History(
                     operations.stream().map(SimOperation::forHistory).toList()));
             return judgement.passed()
                     ? Optional.empty()

@@ -213,7 +213,7 @@ final class Clients {
     private static RequestContext context(SimOperation write, long deadline) {
         Long version = write.ifVersion;
         return RequestContexts.of(write.level, deadline)
-                .under(version == null ? null : new RequestContext.Condition.IfVersion(version));
+                .withCondition(version == null ? null : new RequestContext.Condition.IfVersion(version));
     }
 
     /** Some are so large that reads ask for digests; few where many may stand side by side, for a segment must hold them all. */

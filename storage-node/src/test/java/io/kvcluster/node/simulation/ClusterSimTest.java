@@ -40,8 +40,8 @@ class ClusterSimTest {
     @ParameterizedTest
     @EnumSource
     void whatWasFoundOnceStaysFixed(Found found) {
-        Simulation.Result result =
-                Simulation.run(found.plan, io.kvcluster.node.NodeRules.DESIGNED, Simulation.Sabotage.NOTHING, false);
+        Simulation.Result result = Simulation.run(
+                found.plan, io.kvcluster.node.NodeComponents.PRODUCTION, Simulation.Sabotage.NOTHING, false);
         assertThat(result.violation()).as(found.name()).isEmpty();
     }
 

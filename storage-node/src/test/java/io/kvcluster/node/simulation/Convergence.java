@@ -45,6 +45,6 @@ record Convergence(SimCluster cluster, MovingOperator operator) {
         int held = ring.partitionsOf(core.store().identity().storeIdText()).size();
         return core.store().report().suspectPartitions() == 0
                 && core.repair().report().partitions() == held
-                && core.repair().report().toGiveUp() == 0;
+                && core.repair().report().drainingReplicas() == 0;
     }
 }

@@ -171,8 +171,10 @@ class DriftingClocksTest {
 
     private static List<String> outOfStep(MoveScript script) {
         return script.cluster.machines.stream()
-                .filter(machine ->
-                        Objects.requireNonNull(machine.core()).peers().clock().outOfStep())
+                .filter(machine -> Objects.requireNonNull(machine.core())
+                        .peers()
+                        .clockReport()
+                        .skewed())
                 .map(machine -> machine.name)
                 .toList();
     }

@@ -74,12 +74,12 @@ final class Ending {
             return;
         }
         SimMachine machine = cluster.serving().getFirst();
-        KeyFinder.Question everyKey = new KeyFinder.Question(
+        KeyFinder.Query everyKey = new KeyFinder.Query(
                 new byte[0], Optional.empty(), Limits.KEYS_PER_PAGE, machine.clock.nanos() + 10 * SECOND);
-        KeyFinder.Answer[] answer = new KeyFinder.Answer[1];
+        KeyFinder.Result[] answer = new KeyFinder.Result[1];
         machine.find(everyKey, given -> answer[0] = given);
         cluster.await("a search is answered", () -> answer[0] != null);
-        Set<String> found = answer[0] instanceof KeyFinder.Answer.Page page
+        Set<String> found = answer[0] instanceof KeyFinder.Result.Page page
                 ? page.keys().stream()
                         .map(key -> new String(key.bytes(), StandardCharsets.UTF_8))
                         .collect(Collectors.toSet())

@@ -109,7 +109,7 @@ class ExcludedMembersSimTest {
         script.heal();
         script.await(
                 "both have learned of their exclusion",
-                () -> lost.stream().allMatch(machine -> core(machine).keeper().exclusion() != null));
+                () -> lost.stream().allMatch(machine -> core(machine).keeper().exclusionReason() != null));
         script.cluster.world.runForMillis(10_000);
     }
 

@@ -6,9 +6,9 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.RecordView;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,7 +40,7 @@ class FencedCopyTest {
         script.exchangeNow(copies, PARTITION);
         script.await(
                 "the copy is complete",
-                () -> !Objects.requireNonNull(copies.core()).store().suspect(PARTITION));
+                () -> !Objects.requireNonNull(copies.core()).store().isSuspect(PARTITION));
         return script.get(copies, key, ConsistencyLevel.LOCAL);
     }
 
@@ -51,7 +51,7 @@ class FencedCopyTest {
         AtomicBoolean fenced = new AtomicBoolean();
         ReadListener leader = new ReadListener() {
             @Override
-            public void held(Held held) {
+            public void onRecord(RecordView held) {
                 fenced.set(true);
             }
 
@@ -62,7 +62,7 @@ class FencedCopyTest {
         };
         replica.repair()
                 .loop()
-                .post(() -> replica.group().fence(key, script.ring().epoch(), leader));
+                .post(() -> replica.stateMachine().fence(key, script.ring().epoch(), leader));
         script.await(machine.name + " is fenced", fenced::get);
     }
 }

@@ -55,7 +55,7 @@ class FencedResurrectionTest {
         script.heal();
         script.exchangeNow(damaged, PARTITION);
         script.await(
-                "the replica is repaired", () -> !probe(damaged).core().store().suspect(PARTITION));
+                "the replica is repaired", () -> !probe(damaged).core().store().isSuspect(PARTITION));
         return script.get(damaged, key, ConsistencyLevel.LOCAL);
     }
 

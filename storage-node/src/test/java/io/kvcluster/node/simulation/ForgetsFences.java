@@ -3,7 +3,7 @@ package io.kvcluster.node.simulation;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordsAround;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
 import io.kvcluster.node.version.KeyOwnership;
@@ -54,7 +54,7 @@ final class ForgetsFences extends RecordsAround {
         return held instanceof Scan.Page page
                 ? new Scan.Page(
                         page.rows().stream()
-                                .map(row -> new Row(row.key(), meta(row.key(), row.meta()), row.at(), row.lsn()))
+                                .map(row -> new IndexRow(row.key(), meta(row.key(), row.meta()), row.at(), row.lsn()))
                                 .toList(),
                         page.last())
                 : held;

@@ -69,7 +69,7 @@ class FullDiskSimTest {
                         key,
                         new byte[0],
                         RequestContexts.of(ConsistencyLevel.STRONG, leads.clock.nanos() + 2_000_000_000L)
-                                .under(new Condition.IfVersion(0))),
+                                .withCondition(new Condition.IfVersion(0))),
                 outcome -> compared[0] = outcome);
         script.await("both answers", () -> written[0] != null && compared[0] != null);
 

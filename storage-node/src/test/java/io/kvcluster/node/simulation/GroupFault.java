@@ -1,15 +1,15 @@
 package io.kvcluster.node.simulation;
 
-import io.kvcluster.node.NodeRules;
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.consensus.GroupRule;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.Coordination;
 import io.kvcluster.node.coordinator.OperationEvents;
 import io.kvcluster.node.coordinator.WeakenedCoordination;
 import io.kvcluster.node.repair.ForgetsByTimer;
-import io.kvcluster.node.repair.Repair;
+import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
-import io.kvcluster.node.repair.RepairSetup;
+import io.kvcluster.node.repair.RepairManager;
 import io.kvcluster.node.replica.OwnershipRule;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.Store;
@@ -23,7 +23,7 @@ enum GroupFault {
     SKIP_VERSION_QUESTION(coordinated(WeakenedCoordination::withoutVersionQuestion)),
     DENY_A_FENCED_WRITE(coordinated(WeakenedCoordination::deniesFencedWrites)),
     COLLECT_OWNED_KEYS(
-            new NodeRules() {
+            new NodeComponents() {
                 @Override
                 public boolean keeps(OwnershipRule rule) {
                     return rule != OwnershipRule.NEVER_COLLECT;
@@ -31,14 +31,14 @@ enum GroupFault {
 
                 /** Repair itself looks only where it has counted tombstones of quorums. */
                 @Override
-                public Repair repair(RepairSetup setup, RepairEvents events) {
-                    ForgetsByTimer.collectForEver(setup.sides());
-                    return new Repair(setup, events);
+                public RepairManager repair(RepairContext setup, RepairEvents events) {
+                    ForgetsByTimer.collectForEver(setup.replicas());
+                    return new RepairManager(setup, events);
                 }
             },
             454),
     FORGET_FENCES(
-            new NodeRules() {
+            new NodeComponents() {
                 @Override
                 public RecordStore records(Store store) {
                     return new ForgetsFences(store);
@@ -59,15 +59,15 @@ enum GroupFault {
     READ_BEFORE_THE_TAKE_OVER(without(GroupRule.READ_AFTER_THE_TAKE_OVER)),
     MISMATCH_OF_AN_OLD_LEADER(without(GroupRule.CONFIRM_A_MISMATCH));
 
-    private final NodeRules rules;
+    private final NodeComponents rules;
     private final long known;
 
-    GroupFault(NodeRules rules) {
+    GroupFault(NodeComponents rules) {
         this(rules, SimRuns.FIRST_SEED);
     }
 
     /** @param known a seed that showed it, where few do */
-    GroupFault(NodeRules rules, long known) {
+    GroupFault(NodeComponents rules, long known) {
         this.rules = rules;
         this.known = known;
     }
@@ -84,8 +84,8 @@ enum GroupFault {
                 known);
     }
 
-    private static NodeRules coordinated(BiFunction<Coordination.Setup, OperationEvents, Coordination> weakened) {
-        return new NodeRules() {
+    private static NodeComponents coordinated(BiFunction<Coordination.Setup, OperationEvents, Coordination> weakened) {
+        return new NodeComponents() {
             @Override
             public Coordination coordination(Coordination.Setup setup, OperationEvents events) {
                 return weakened.apply(setup, events);
@@ -93,8 +93,8 @@ enum GroupFault {
         };
     }
 
-    static NodeRules without(OwnershipRule broken) {
-        return new NodeRules() {
+    static NodeComponents without(OwnershipRule broken) {
+        return new NodeComponents() {
             @Override
             public boolean keeps(OwnershipRule rule) {
                 return rule != broken;
@@ -102,8 +102,8 @@ enum GroupFault {
         };
     }
 
-    static NodeRules without(GroupRule rule) {
-        return new NodeRules() {
+    static NodeComponents without(GroupRule rule) {
+        return new NodeComponents() {
             @Override
             public GroupSettings groups(GroupSettings designed) {
                 return designed.without(rule);

@@ -115,7 +115,9 @@ class GroupRecoveryTest {
         StrongScript strong = written(3, 1);
         SimMachine damaged = strong.followers().getLast();
         strong.script.cut(damaged, strong.script.othersThan(damaged));
-        core(strong.leader()).groups().handOver(() -> {}); // the successor gets the leader's vote, but not the third
+        core(strong.leader())
+                .groups()
+                .transferLeadership(() -> {}); // the successor gets the leader's vote, but not the third
 
         loseUnknownData(strong, List.of(damaged));
 
@@ -128,7 +130,7 @@ class GroupRecoveryTest {
         SimMachine leader = strong.leader();
         strong.takeDown(strong.followers().getLast());
 
-        core(leader).groups().handOver(() -> {});
+        core(leader).groups().transferLeadership(() -> {});
         strong.pass(3_000);
 
         applied(strong.script.put(leader, strong.key, "next", ConsistencyLevel.STRONG));
@@ -222,7 +224,7 @@ class GroupRecoveryTest {
         script.operator.want(2, 1);
         MoveScript.Held move = script.held();
         script.cluster.world.runForMillis(500);
-        assertThat(core(move.joins()).store().suspect(move.partition())).isTrue();
+        assertThat(core(move.joins()).store().isSuspect(move.partition())).isTrue();
         move.joins().kill();
         move.joins().boot();
         script.cluster.world.runForMillis(500);

@@ -2,7 +2,7 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.NodeRules;
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.seams.SimEnvironment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -84,7 +84,7 @@ class GroupsSimTest {
                         10 * SEEDS,
                         seed -> Simulation.run(
                                 SimPlan.of(seed).under(Policy.GROUPS),
-                                NodeRules.DESIGNED,
+                                NodeComponents.PRODUCTION,
                                 Simulation.Sabotage.SECOND_FSYNC,
                                 false),
                         known))

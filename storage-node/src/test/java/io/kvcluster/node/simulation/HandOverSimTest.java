@@ -37,7 +37,7 @@ class HandOverSimTest {
         assertThat(Objects.requireNonNull(move.leaves().core())
                         .repair()
                         .report()
-                        .toGiveUp())
+                        .drainingReplicas())
                 .isPositive();
 
         script.cluster.machines.forEach(other -> script.cluster.network.heal(move.leaves().name, other.name));

@@ -31,14 +31,14 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
     public void partitionAvailable(int partition) {}
 
     @Override
-    public void groupDurable(int records, long nanos) {
+    public void onFsync(int records, long nanos) {
         cluster.trace.say(machine.name, () -> "has " + records + " record(s) durable");
     }
 
     // --- groups
 
     @Override
-    public void led(int partition, @Nullable String leader, Term term) {
+    public void leaderChanged(int partition, @Nullable String leader, Term term) {
         cluster.trace.say(machine.name, () -> "partition " + partition + " is led by " + leader + " in term " + term);
         NodeCore core = machine.core();
         if (core != null && core.store().identity().storeIdText().equals(leader)) {
@@ -48,12 +48,12 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
     }
 
     @Override
-    public void tookOver(int partition) {
+    public void keyPromoted(int partition) {
         cluster.reached(Mark.KEY_TAKEN_OVER);
     }
 
     @Override
-    public void copies(int partition) {
+    public void stateTransferStarted(int partition) {
         cluster.trace.say(machine.name, () -> "partition " + partition + " needs records instead of entries");
         cluster.reached(Mark.RECORDS_INSTEAD_OF_ENTRIES);
     }
@@ -138,7 +138,7 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
     }
 
     @Override
-    public void exchangeEnded(ExchangeEnd end) {
+    public void sessionEnded(SessionOutcome end) {
         cluster.trace.say(machine.name, () -> "ends an exchange: " + end);
         cluster.reached(
                 switch (end) {
@@ -154,7 +154,7 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
     }
 
     @Override
-    public void bytesMoved(int bytes) {}
+    public void bytesTransferred(int bytes) {}
 
     @Override
     public void scrubbed(int records, long bytes, int damaged) {}

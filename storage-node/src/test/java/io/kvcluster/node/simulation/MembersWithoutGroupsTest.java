@@ -46,6 +46,7 @@ class MembersWithoutGroupsTest {
     /** It would be, if it had no groups. */
     private static boolean isRefusedByItsPeers(SimMachine machine) {
         PeerNetwork peers = Objects.requireNonNull(machine.core()).peers();
-        return peers.reports().stream().allMatch(peer -> peers.requires(PeerNetwork.GROUPS, peer.storeId()));
+        return peers.reports().stream()
+                .allMatch(peer -> peers.requiresProtocol(PeerNetwork.PROTOCOL_RAFT, peer.storeId()));
     }
 }

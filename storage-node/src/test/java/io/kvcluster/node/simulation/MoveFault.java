@@ -1,12 +1,12 @@
 package io.kvcluster.node.simulation;
 
-import io.kvcluster.node.NodeRules;
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.consensus.GroupRule;
 import io.kvcluster.node.coordinator.Coordination;
 import io.kvcluster.node.coordinator.OperationEvents;
 import io.kvcluster.node.coordinator.WeakenedCoordination;
-import io.kvcluster.node.peer.clock.MembersClock;
+import io.kvcluster.node.peer.clock.CorrectedClock;
 import io.kvcluster.node.replica.EpochGate;
 import io.kvcluster.node.replica.OwnershipRule;
 import io.kvcluster.node.seams.Clock;
@@ -76,18 +76,18 @@ enum MoveFault {
         }
 
         @Override
-        NodeRules rules() {
-            return new NodeRules() {
+        NodeComponents rules() {
+            return new NodeComponents() {
                 @Override
                 public RecordStore records(Store store) {
                     return new RecordsAround(store) {
                         @Override
-                        public boolean suspect(int partition) {
+                        public boolean isSuspect(int partition) {
                             return false;
                         }
 
                         @Override
-                        public void distrust(int partition, Loop caller, Runnable durable) {
+                        public void markSuspect(int partition, Loop caller, Runnable durable) {
                             caller.post(durable);
                         }
                     };
@@ -103,8 +103,8 @@ enum MoveFault {
     },
     WRITE_BACK_TO_ONE_SET {
         @Override
-        NodeRules rules() {
-            return new NodeRules() {
+        NodeComponents rules() {
+            return new NodeComponents() {
                 @Override
                 public Coordination coordination(Coordination.Setup setup, OperationEvents events) {
                     return WeakenedCoordination.writesBackToOldSetOnly(setup, events);
@@ -114,8 +114,8 @@ enum MoveFault {
     },
     WRITE_TO_ONE_SET {
         @Override
-        NodeRules rules() {
-            return new NodeRules() {
+        NodeComponents rules() {
+            return new NodeComponents() {
                 @Override
                 public Coordination coordination(Coordination.Setup setup, OperationEvents events) {
                     return WeakenedCoordination.acknowledgesByOldSetOnly(setup, events);
@@ -125,14 +125,14 @@ enum MoveFault {
     },
     ACCEPT_A_STALE_EPOCH {
         @Override
-        NodeRules rules() {
-            return new NodeRules() {
+        NodeComponents rules() {
+            return new NodeComponents() {
                 @Override
                 public EpochGate gate(Supplier<@Nullable Ring> rings, String storeId) {
                     return new EpochGate(rings, storeId) {
                         @Override
-                        public @Nullable Refusal judge(int partition, long epoch) {
-                            return super.judge(partition, Long.MAX_VALUE);
+                        public @Nullable Refusal check(int partition, long epoch) {
+                            return super.check(partition, Long.MAX_VALUE);
                         }
                     };
                 }
@@ -149,10 +149,10 @@ enum MoveFault {
     /** Stamps follow the wall clock of their own node, whatever the others' clocks show. */
     STAMP_BY_THE_OWN_CLOCK {
         @Override
-        NodeRules rules() {
-            return new NodeRules() {
+        NodeComponents rules() {
+            return new NodeComponents() {
                 @Override
-                public LongSupplier time(MembersClock members, Clock own) {
+                public LongSupplier time(CorrectedClock members, Clock own) {
                     return own::wallMillis;
                 }
             };
@@ -167,13 +167,13 @@ enum MoveFault {
     },
     FENCE_THE_OLD_SET_ONLY {
         @Override
-        NodeRules rules() {
+        NodeComponents rules() {
             return GroupFault.without(GroupRule.FENCE_BOTH_SETS);
         }
     },
     COPY_NOTHING_THAT_IS_FENCED {
         @Override
-        NodeRules rules() {
+        NodeComponents rules() {
             return GroupFault.without(OwnershipRule.MERGE_BEHIND_FENCES);
         }
     },
@@ -184,8 +184,8 @@ enum MoveFault {
         }
     };
 
-    NodeRules rules() {
-        return NodeRules.DESIGNED;
+    NodeComponents rules() {
+        return NodeComponents.PRODUCTION;
     }
 
     StoreReport falsified(Ring ring, StoreReport report) {

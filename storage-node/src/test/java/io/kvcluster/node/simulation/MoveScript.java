@@ -9,7 +9,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.RequestContexts;
-import io.kvcluster.node.replica.RepairSide;
+import io.kvcluster.node.replica.RepairableReplica;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.ring.Member;
@@ -209,7 +209,7 @@ final class MoveScript {
 
     /** As a store does that was away while deletes were collected: it doubts the partition, and copies it anew. */
     void empty(SimMachine machine, int partition) {
-        RepairSide side =
+        RepairableReplica side =
                 Objects.requireNonNull(machine.core()).replicas().get(partition).repair();
         boolean[] done = new boolean[1];
         side.loop().post(() -> side.empty(() -> done[0] = true));
@@ -221,7 +221,7 @@ final class MoveScript {
         NodeCore core = Objects.requireNonNull(machine.core());
         Loop loop = core.replicas().get(partition).repair().loop();
         boolean[] done = new boolean[1];
-        loop.post(() -> core.store().distrust(partition, loop, () -> done[0] = true));
+        loop.post(() -> core.store().markSuspect(partition, loop, () -> done[0] = true));
         await(machine.name + " doubts its copy", () -> done[0]);
     }
 
@@ -277,7 +277,7 @@ final class MoveScript {
                                 .map(machine -> Objects.requireNonNull(machine.core()))
                                 .allMatch(core -> core.store().report().suspectPartitions() == 0
                                         && core.repair().report().suspects() == 0
-                                        && core.repair().report().toGiveUp() == 0));
+                                        && core.repair().report().drainingReplicas() == 0));
     }
 
     /** The machines of some of whom a ring names. */
@@ -332,8 +332,8 @@ final class MoveScript {
     }
 
     static Command conditionalPut(SimMachine machine, Key key, String value, long version) {
-        RequestContext request =
-                request(machine, ConsistencyLevel.STRONG).under(new RequestContext.Condition.IfVersion(version));
+        RequestContext request = request(machine, ConsistencyLevel.STRONG)
+                .withCondition(new RequestContext.Condition.IfVersion(version));
         return new Command.Put(key, value.getBytes(StandardCharsets.UTF_8), new byte[0], 0, request);
     }
 
@@ -388,7 +388,7 @@ final class MoveScript {
         boolean[] asExpected = new boolean[1];
         await(machine.name + (expected ? " holds " : " does not hold ") + key, () -> {
             NodeCore core = Objects.requireNonNull(machine.core());
-            RepairSide side = core.replicas().get(partition).repair();
+            RepairableReplica side = core.replicas().get(partition).repair();
             side.loop().post(() -> asExpected[0] = side.digest(key) != 0 == expected);
             return asExpected[0];
         });

@@ -9,16 +9,16 @@ import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.CopyProof;
+import io.kvcluster.ring.change.DesiredRingState;
 import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.ForcedRecovery;
 import io.kvcluster.ring.change.GroupReport;
-import io.kvcluster.ring.change.Leavers;
-import io.kvcluster.ring.change.Pace;
-import io.kvcluster.ring.change.Reports;
+import io.kvcluster.ring.change.MemberReports;
+import io.kvcluster.ring.change.MoveLimits;
 import io.kvcluster.ring.change.RingChange;
 import io.kvcluster.ring.change.RingMachine;
+import io.kvcluster.ring.change.ScaleDownSelector;
 import io.kvcluster.ring.change.StoreReport;
-import io.kvcluster.ring.change.Wanted;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -178,7 +178,7 @@ final class MovingOperator {
         return givingUp.holdsOnlyCopy()
                 || waits.stream()
                         .anyMatch(wait -> wait instanceof RingMachine.MemberWait
-                                && wait.why().startsWith("is not given up"));
+                                && wait.reason().startsWith("is not given up"));
     }
 
     @Nullable Ring ring() {
@@ -280,7 +280,7 @@ final class MovingOperator {
                 copy.getMetList());
     }
 
-    private Reports reports() {
+    private MemberReports reports() {
         List<StoreReport> reports = new ArrayList<>();
         for (StoreReport last : told.values()) {
             StoreReport report = new StoreReport(
@@ -295,7 +295,7 @@ final class MovingOperator {
                     last.groups());
             reports.add(ring == null ? report : fault.falsified(ring, report));
         }
-        return new Reports(reports);
+        return new MemberReports(reports);
     }
 
     // --- what it wants
@@ -341,16 +341,16 @@ final class MovingOperator {
         }
     }
 
-    private Wanted wanted(Ring now) {
-        Set<String> leave = Leavers.choose(now, members);
+    private DesiredRingState wanted(Ring now) {
+        Set<String> leave = ScaleDownSelector.choose(now, members);
         List<DrainProof> drained =
                 leave.stream().filter(proofs::containsKey).map(proofs::get).toList();
-        return Wanted.of(factor, read, write)
-                .ledByOne(singleLeader)
+        return DesiredRingState.of(factor, read, write)
+                .withSingleLeader(singleLeader)
                 .joining(joiners(now))
                 .leaving(leave)
                 .replacing(givingUp.wanted(now, heard))
-                .drained(drained);
+                .withDrainProofs(drained);
     }
 
     /** As many as there are places, of machines whose store is empty. */
@@ -366,7 +366,7 @@ final class MovingOperator {
     }
 
     private long places(Ring now) {
-        Set<String> leave = Leavers.choose(now, members);
+        Set<String> leave = ScaleDownSelector.choose(now, members);
         return members
                 - now.members().stream()
                         .filter(member ->
@@ -417,8 +417,8 @@ final class MovingOperator {
     // --- what it does
 
     private void step(Ring now) {
-        Wanted wanted = wanted(now);
-        RingMachine.Next next = RingMachine.next(now, wanted, reports(), new Pace(3, 3));
+        DesiredRingState wanted = wanted(now);
+        RingMachine.MachineResult next = RingMachine.next(now, wanted, reports(), new MoveLimits(3, 3));
         settled = next instanceof RingMachine.Settled;
         noteWaits(next);
         switch (next) {
@@ -438,15 +438,15 @@ final class MovingOperator {
         removeDrained(now);
     }
 
-    private void noteWaits(RingMachine.Next next) {
+    private void noteWaits(RingMachine.MachineResult next) {
         waits = switch (next) {
             case RingMachine.Changed changed -> changed.waits();
             case RingMachine.Waiting waiting -> waiting.waits();
             case RingMachine.Settled _, RingMachine.Refused _ -> List.of();
         };
         for (RingMachine.Wait wait : waits) {
-            cluster.reachedIf(wait.why().contains("one at a time"), Mark.BRAKE_ONE_AT_A_TIME);
-            cluster.reachedIf(wait.why().contains("other replicas are up and sound"), Mark.BRAKE_TOO_FEW_SOUND);
+            cluster.reachedIf(wait.reason().contains("one at a time"), Mark.BRAKE_ONE_AT_A_TIME);
+            cluster.reachedIf(wait.reason().contains("other replicas are up and sound"), Mark.BRAKE_TOO_FEW_SOUND);
         }
     }
 

@@ -7,7 +7,7 @@ import io.kvcluster.node.storage.log.Durability;
 record NodeSetup(Durability durability, GroupSettings groups) {
     /** Raft logs are truncated early, so that short runs reach state transfers. */
     static final NodeSetup USUAL =
-            new NodeSetup(new Durability.Fsync(), GroupSettings.DEFAULT.keeping(200, 1_000, 30_000));
+            new NodeSetup(new Durability.Fsync(), GroupSettings.DEFAULT.withRetention(200, 1_000, 30_000));
 
     /** Writes are acknowledged before the fsync, which follows at this interval. */
     NodeSetup periodic(long millis) {

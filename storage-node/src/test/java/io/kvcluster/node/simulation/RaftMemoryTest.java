@@ -115,11 +115,11 @@ class RaftMemoryTest {
         strong.pass(3_000);
 
         for (SimMachine machine : strong.replicas()) {
-            AtomicReference<RaftLog.Kept<Integer>> kept = new AtomicReference<>();
+            AtomicReference<RaftLog.Recovered<Integer>> kept = new AtomicReference<>();
             core(machine)
                     .loops()
                     .getFirst()
-                    .post(() -> core(machine).store().raftLog().kept(PARTITION, bytes -> bytes.length, kept::set));
+                    .post(() -> core(machine).store().raftLog().load(PARTITION, bytes -> bytes.length, kept::set));
             strong.script.await("the log is read", () -> kept.get() != null);
             assertThat(kept.get().entries()).isEmpty();
         }

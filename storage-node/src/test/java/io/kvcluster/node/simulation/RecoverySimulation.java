@@ -1,6 +1,6 @@
 package io.kvcluster.node.simulation;
 
-import io.kvcluster.node.NodeRules;
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -39,7 +39,7 @@ final class RecoverySimulation {
     private final MovingOperator operator;
     private final Faults faults;
 
-    private RecoverySimulation(RecoveryPlan plan, NodeRules rules, boolean traced) {
+    private RecoverySimulation(RecoveryPlan plan, NodeComponents rules, boolean traced) {
         this.plan = plan;
         this.cluster = new SimCluster(plan.base(), rules, plan.setup(), traced);
         cluster.machines.forEach(machine -> machine.copies = true);
@@ -49,7 +49,8 @@ final class RecoverySimulation {
     }
 
     static Simulation.Result run(long seed, boolean traced) {
-        RecoverySimulation simulation = new RecoverySimulation(RecoveryPlan.of(seed), NodeRules.DESIGNED, traced);
+        RecoverySimulation simulation =
+                new RecoverySimulation(RecoveryPlan.of(seed), NodeComponents.PRODUCTION, traced);
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError thrown) {

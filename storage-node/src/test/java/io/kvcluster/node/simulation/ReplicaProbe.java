@@ -7,9 +7,9 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.replica.Held;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
@@ -31,24 +31,23 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
         return core().replicas().get(partition);
     }
 
-    KeyLister.Answer list(KeyLister.Question question) {
+    KeyLister.Result list(KeyLister.Query question) {
         return call(done -> core().keys().list(question, done));
     }
 
-    KeyLister.Answer listKeys() {
-        return list(new KeyLister.Question(partition, Optional.empty(), 100));
+    KeyLister.Result listKeys() {
+        return list(new KeyLister.Query(partition, Optional.empty(), 100));
     }
 
     /** Searches the whole cluster, with this machine as the coordinator. */
-    KeyFinder.Answer search(Key prefix) {
+    KeyFinder.Result search(Key prefix) {
         long deadline = machine.clock.nanos() + SEARCH_NANOS;
-        return call(
-                done -> machine.find(new KeyFinder.Question(prefix.bytes(), Optional.empty(), 100, deadline), done));
+        return call(done -> machine.find(new KeyFinder.Query(prefix.bytes(), Optional.empty(), 100, deadline), done));
     }
 
     /** The stored record; empty if there is none. */
     KeyRecord record(Key key) {
-        Held held = call(done -> replica().repair().readLeft(key, reader(done)));
+        RecordView held = call(done -> replica().repair().readUnchecked(key, reader(done)));
         byte[] encoded = held.encoded();
         return encoded == null ? KeyRecord.EMPTY : RecordCodec.decode(encoded);
     }
@@ -73,7 +72,8 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
 
     /** Fences a key, as a Raft leader does that crashes before it proposes the takeover. */
     void fence(Key key) {
-        this.<Held>call(done -> replica().group().fence(key, script.ring().epoch(), reader(done)));
+        this.<RecordView>call(
+                done -> replica().stateMachine().fence(key, script.ring().epoch(), reader(done)));
     }
 
     /** Marks the replica as repaired, as anti-entropy repair does. That does not restore its Raft log. */
@@ -88,10 +88,10 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
         script.await(machine.name + " has restarted", () -> machine.ring() != null);
     }
 
-    private static ReadListener reader(Consumer<Held> done) {
+    private static ReadListener reader(Consumer<RecordView> done) {
         return new ReadListener() {
             @Override
-            public void held(Held held) {
+            public void onRecord(RecordView held) {
                 done.accept(held);
             }
 

@@ -5,7 +5,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.seams.SimLoop;
 import io.kvcluster.node.storage.RecordStore.Scan;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
@@ -58,7 +58,7 @@ final class Replicas {
             for (SimMachine machine : holders(p)) {
                 if (replica(machine, p).repair().suspect()) {
                     return Optional.of("partition " + p + " of " + machine.name + ", its tree is "
-                            + (replica(machine, p).repair().treeReady() ? "ready" : "not ready")
+                            + (replica(machine, p).repair().isTreeReady() ? "ready" : "not ready")
                             + "; exchanges under way there: "
                             + core(machine).repair().report().running());
                 }
@@ -75,7 +75,7 @@ final class Replicas {
         for (int p = 0; p < SimCluster.PARTITIONS; p++) {
             List<SimMachine> holders = holders(p);
             for (SimMachine machine : holders) {
-                if (!replica(machine, p).repair().treeReady()) {
+                if (!replica(machine, p).repair().isTreeReady()) {
                     return Optional.of("partition " + p + ": " + machine.name + " has no tree yet");
                 }
             }
@@ -134,7 +134,7 @@ final class Replicas {
         return contents;
     }
 
-    private List<Row> rows(SimMachine machine, int partition) {
+    private List<IndexRow> rows(SimMachine machine, int partition) {
         NodeCore core = core(machine);
         SimLoop loop = (SimLoop) core.loops().get(partition % core.loops().size());
         return loop.seen(() -> core.store().scan(partition, Optional.empty(), MANY)) instanceof Scan.Page page
@@ -149,7 +149,7 @@ final class Replicas {
         }
         for (int p = 0; p < SimCluster.PARTITIONS; p++) {
             for (SimMachine machine : holders(p)) {
-                for (Row row : rows(machine, p)) {
+                for (IndexRow row : rows(machine, p)) {
                     if (isGone(RecordCodec.decodeMeta(row.meta()))) {
                         return Optional.of(row.key() + " on " + machine.name + ": " + RecordCodec.decodeMeta(row.meta())
                                 + ", repaired up to "

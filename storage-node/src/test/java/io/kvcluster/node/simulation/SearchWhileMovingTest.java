@@ -41,9 +41,9 @@ class SearchWhileMovingTest {
                 .isInstanceOf(Outcome.Applied.class);
         assertThat(Objects.requireNonNull(searches.ring()).epoch()).isEqualTo(before);
 
-        List<KeyFinder.Answer.Page> pages = new ArrayList<>();
+        List<KeyFinder.Result.Page> pages = new ArrayList<>();
         script.watch(() -> searches.find(everyKey(searches), answer -> {
-            if (answer instanceof KeyFinder.Answer.Page page) {
+            if (answer instanceof KeyFinder.Result.Page page) {
                 pages.add(page);
             }
         }));
@@ -54,8 +54,8 @@ class SearchWhileMovingTest {
         assertThat(pages).allSatisfy(page -> assertThat(page.keys()).containsExactly(move.key()));
     }
 
-    private static KeyFinder.Question everyKey(SimMachine searches) {
-        return new KeyFinder.Question(
+    private static KeyFinder.Query everyKey(SimMachine searches) {
+        return new KeyFinder.Query(
                 "key-".getBytes(StandardCharsets.UTF_8), Optional.empty(), 10, searches.clock.nanos() + 2_000 * MILLIS);
     }
 }

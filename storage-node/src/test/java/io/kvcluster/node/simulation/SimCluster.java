@@ -1,7 +1,7 @@
 package io.kvcluster.node.simulation;
 
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.NodeCore;
-import io.kvcluster.node.NodeRules;
 import io.kvcluster.node.coordinator.OperationSettings;
 import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.peer.PeerConfig;
@@ -44,7 +44,7 @@ final class SimCluster {
     static final long RESERVE_BYTES = 2 * SEGMENT_BYTES + INDEX_RESERVE_BYTES;
 
     final SimPlan plan;
-    final NodeRules rules;
+    final NodeComponents rules;
     final NodeSetup setup;
     final SimWorld world;
     final RandomGenerator random;
@@ -61,11 +61,11 @@ final class SimCluster {
     private boolean underLoad = true;
     private Optional<String> broken = Optional.empty();
 
-    SimCluster(SimPlan plan, NodeRules rules, boolean traced) {
+    SimCluster(SimPlan plan, NodeComponents rules, boolean traced) {
         this(plan, rules, NodeSetup.USUAL, traced);
     }
 
-    SimCluster(SimPlan plan, NodeRules rules, NodeSetup setup, boolean traced) {
+    SimCluster(SimPlan plan, NodeComponents rules, NodeSetup setup, boolean traced) {
         this.setup = setup;
         this.plan = plan;
         this.rules = rules;
@@ -93,8 +93,8 @@ final class SimCluster {
     // --- what machines are made with
 
     /** What a node sees of everything else. */
-    NodeCore.World worldOf(String machine, SimEnvironment environment, Consumer<Runnable> door) {
-        return new NodeCore.World(
+    NodeCore.Dependencies worldOf(String machine, SimEnvironment environment, Consumer<Runnable> door) {
+        return new NodeCore.Dependencies(
                 environment,
                 IndexFactory.heap(),
                 network.join(machine, door),
@@ -161,7 +161,7 @@ final class SimCluster {
                 production.bulkFrameBytes(),
                 production.queueMessages(),
                 production.queueBytes(),
-                production.asksPerLoop());
+                production.maxPendingRequestsPerLoop());
     }
 
     NodeCore.Listeners listeners(SimMachine machine) {
@@ -174,8 +174,8 @@ final class SimCluster {
         switch (membership) {
             case Membership.Waiting _ -> {}
             case Membership.Member _ -> reachedIf(machine.lives() > 1, Mark.RING_OF_LAST_LIFE);
-            case Membership.NotNamed _ -> reached(Mark.STORE_THAT_NO_RING_NAMES);
-            case Membership.Forked forked -> bug(machine.name + " sees a fork: " + forked.why());
+            case Membership.NotInRing _ -> reached(Mark.STORE_THAT_NO_RING_NAMES);
+            case Membership.Forked forked -> bug(machine.name + " sees a fork: " + forked.reason());
         }
     }
 

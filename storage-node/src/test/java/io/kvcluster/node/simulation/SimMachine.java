@@ -391,8 +391,8 @@ final class SimMachine {
         mine.stopping = true;
         cluster.trace.say(name, () -> "stops in order");
         NodeCore core = mine.core;
-        mine.door.post(() -> core.handOver(() -> mine.door.post(() -> {
-            core.leave();
+        mine.door.post(() -> core.prepareShutdown(() -> mine.door.post(() -> {
+            core.stopServing();
             core.close(() -> cluster.world.at(0, () -> {
                 if (life == mine) {
                     cluster.reached(Mark.CLEAN_STOP);
@@ -487,7 +487,7 @@ final class SimMachine {
     // --- what clients and the operator do with it
 
     /** A page of keys, as {@link #submit}; to a process that is there. */
-    void find(KeyFinder.Question question, Consumer<KeyFinder.Answer> done) {
+    void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
         Life mine = Objects.requireNonNull(life);
         NodeCore core = Objects.requireNonNull(mine.core);
         mine.door.post(() -> core.finder().find(question, answer -> cluster.world.at(0, () -> done.accept(answer))));

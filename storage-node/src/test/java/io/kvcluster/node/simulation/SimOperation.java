@@ -68,7 +68,7 @@ final class SimOperation {
                         ? List.of()
                         : List.of(new Outcome.Version(version, value.getBytes(StandardCharsets.UTF_8), false)),
                 context,
-                new Outcome.Service("", ConsistencyLevel.STRONG, 0, 0));
+                new Outcome.ServingInfo("", ConsistencyLevel.STRONG, 0, 0));
         return seen;
     }
 
@@ -111,8 +111,8 @@ final class SimOperation {
     /** Null when that is not known. */
     @Nullable ConsistencyLevel servedAt() {
         return switch (outcome) {
-            case Outcome.Applied applied -> applied.service().level();
-            case Outcome.Read read -> read.service().level();
+            case Outcome.Applied applied -> applied.servedBy().level();
+            case Outcome.Read read -> read.servedBy().level();
             case null, default -> null;
         };
     }
@@ -120,8 +120,8 @@ final class SimOperation {
     /** The node that coordinated it; empty when that is not known. */
     String servedBy() {
         return switch (outcome) {
-            case Outcome.Applied applied -> applied.service().node();
-            case Outcome.Read read -> read.service().node();
+            case Outcome.Applied applied -> applied.servedBy().node();
+            case Outcome.Read read -> read.servedBy().node();
             case null, default -> "";
         };
     }

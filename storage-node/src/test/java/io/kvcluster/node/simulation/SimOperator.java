@@ -85,7 +85,7 @@ final class SimOperator {
     }
 
     static Ring first(SimCluster cluster, List<RingChange.NewMember> members, int copies, int read, int write) {
-        RingChange.Result made = RingChange.first(new RingChange.First(
+        RingChange.Result made = RingChange.first(new RingChange.InitialRing(
                 "sim",
                 CLUSTER_ID,
                 members,
@@ -101,7 +101,7 @@ final class SimOperator {
                         .setFsyncIntervalMillis(cluster.setup.fsyncIntervalMillis())
                         .build()));
         return switch (made) {
-            case RingChange.Made(Ring first, int sets) -> first;
+            case RingChange.Created(Ring first, int sets) -> first;
             case RingChange.Refused refused -> throw new IllegalStateException(refused.toString());
         };
     }

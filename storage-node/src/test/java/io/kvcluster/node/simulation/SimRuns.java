@@ -1,6 +1,6 @@
 package io.kvcluster.node.simulation;
 
-import io.kvcluster.node.NodeRules;
+import io.kvcluster.node.NodeComponents;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -50,7 +50,10 @@ final class SimRuns {
             @Override
             Simulation.Result run(long seed, boolean traced) {
                 return Simulation.run(
-                        SimPlan.of(seed).under(Policy.GROUPS), NodeRules.DESIGNED, Simulation.Sabotage.NOTHING, traced);
+                        SimPlan.of(seed).under(Policy.GROUPS),
+                        NodeComponents.PRODUCTION,
+                        Simulation.Sabotage.NOTHING,
+                        traced);
             }
         },
         /** Members come, go, are given up and replaced. */

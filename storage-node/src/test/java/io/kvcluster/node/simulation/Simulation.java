@@ -1,6 +1,6 @@
 package io.kvcluster.node.simulation;
 
-import io.kvcluster.node.NodeRules;
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.command.Outcome;
 import java.util.EnumSet;
 import java.util.List;
@@ -70,7 +70,7 @@ final class Simulation {
         }
     }
 
-    private Simulation(SimPlan plan, NodeRules rules, Sabotage sabotage, boolean traced) {
+    private Simulation(SimPlan plan, NodeComponents rules, Sabotage sabotage, boolean traced) {
         this.plan = plan;
         this.cluster = new SimCluster(plan, rules, traced);
         this.clients = new Clients(cluster);
@@ -92,14 +92,14 @@ final class Simulation {
     }
 
     static Result run(long seed) {
-        return run(SimPlan.of(seed), NodeRules.DESIGNED, Sabotage.NOTHING, false);
+        return run(SimPlan.of(seed), NodeComponents.PRODUCTION, Sabotage.NOTHING, false);
     }
 
     static Result traced(long seed) {
-        return run(SimPlan.of(seed), NodeRules.DESIGNED, Sabotage.NOTHING, true);
+        return run(SimPlan.of(seed), NodeComponents.PRODUCTION, Sabotage.NOTHING, true);
     }
 
-    static Result run(SimPlan plan, NodeRules rules, Sabotage sabotage, boolean traced) {
+    static Result run(SimPlan plan, NodeComponents rules, Sabotage sabotage, boolean traced) {
         Simulation simulation = new Simulation(plan, rules, sabotage, traced);
         try {
             simulation.run();

@@ -24,15 +24,15 @@ class StrongReadTest {
         SimMachine outsider = MoveScript.in(strong.script.cluster.machines, strong.replicas());
         Key owned = strong.keys(1).getFirst();
         strong.put(owned, "owned");
-        long before = core(strong.leader()).groups().report().takenOver();
+        long before = core(strong.leader()).groups().report().keysPromoted();
 
         assertThat(strong.script.read(outsider, strong.key, ConsistencyLevel.STRONG))
                 .isInstanceOfSatisfying(Outcome.Read.class, read -> {
                     assertThat(read.siblings()).isEmpty();
-                    assertThat(read.service().level()).isEqualTo(ConsistencyLevel.STRONG);
+                    assertThat(read.servedBy().level()).isEqualTo(ConsistencyLevel.STRONG);
                 });
 
-        assertThat(core(strong.leader()).groups().report().takenOver()).isEqualTo(before);
+        assertThat(core(strong.leader()).groups().report().keysPromoted()).isEqualTo(before);
         assertThat(strong.script.get(outsider, owned, ConsistencyLevel.STRONG)).containsExactly("owned");
     }
 
@@ -64,7 +64,7 @@ class StrongReadTest {
                 .loops()
                 .getFirst()
                 .post(() -> shown.set(
-                        core(machine).replicas().get(PARTITION).group().shown(strong.key)));
+                        core(machine).replicas().get(PARTITION).stateMachine().visibleMeta(strong.key)));
         strong.script.await("the record is read", () -> shown.get() != null);
         return shown.get();
     }

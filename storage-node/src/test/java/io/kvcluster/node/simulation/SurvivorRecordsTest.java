@@ -39,7 +39,7 @@ class SurvivorRecordsTest {
         script.othersThan(leader).forEach(SimMachine::kill);
 
         List<StoredRecord> records = new ArrayList<>();
-        KeyLister.Answer.Page page;
+        KeyLister.Result.Page page;
         do {
             page = page(
                     leader,
@@ -79,7 +79,7 @@ class SurvivorRecordsTest {
         assertThat(value(onlyRecord(survivor))).isEqualTo("surviving value");
         assertThat(script.read(survivor, key, ConsistencyLevel.LOCAL)).isInstanceOf(Outcome.NotApplied.class);
         assertThat(new ReplicaProbe(script, survivor, PARTITION).listKeys())
-                .isInstanceOf(KeyLister.Answer.Refused.class);
+                .isInstanceOf(KeyLister.Result.Refused.class);
     }
 
     @Test
@@ -122,9 +122,9 @@ class SurvivorRecordsTest {
         return records.getFirst();
     }
 
-    private KeyLister.Answer.Page page(SimMachine machine, Optional<Key> after) {
-        return (KeyLister.Answer.Page)
-                new ReplicaProbe(script, machine, PARTITION).list(new KeyLister.Question(PARTITION, after, 3, true));
+    private KeyLister.Result.Page page(SimMachine machine, Optional<Key> after) {
+        return (KeyLister.Result.Page)
+                new ReplicaProbe(script, machine, PARTITION).list(new KeyLister.Query(PARTITION, after, 3, true));
     }
 
     private static String value(StoredRecord record) {

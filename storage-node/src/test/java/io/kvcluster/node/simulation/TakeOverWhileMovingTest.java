@@ -24,7 +24,7 @@ class TakeOverWhileMovingTest {
 
         assertThat(script.put(leads, move.key(), "new", ConsistencyLevel.STRONG))
                 .isInstanceOf(Outcome.Applied.class);
-        assertThat(Objects.requireNonNull(joins.core()).store().suspect(move.partition()))
+        assertThat(Objects.requireNonNull(joins.core()).store().isSuspect(move.partition()))
                 .as("its copy is not complete")
                 .isTrue();
         assertThat(script.get(leads, move.key(), ConsistencyLevel.STRONG)).containsExactly("new");

@@ -48,7 +48,7 @@ class TakeoverAcrossTermsTest {
 
     private static AtomicBoolean handOver(StrongScript strong, SimMachine from, SimMachine to) {
         AtomicBoolean done = new AtomicBoolean();
-        core(from).groups().handOver(() -> done.set(true));
+        core(from).groups().transferLeadership(() -> done.set(true));
         strong.script.await(to.name + " leads", () -> to.leads(StrongScript.PARTITION));
         return done;
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.replica.RepairSide;
+import io.kvcluster.node.replica.RepairableReplica;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,7 +73,7 @@ class TombstoneCollectionTest {
         raiseWatermark(replicas, 0, replicas);
         script.cluster.network.slow(second.name, last.name, 900 * MILLIS);
         script.awaitHeld(first, key, false);
-        RepairSide side =
+        RepairableReplica side =
                 Objects.requireNonNull(second.core()).replicas().get(0).repair();
         side.loop().post(() -> side.collect(Optional.empty(), 100));
         script.awaitHeld(second, key, false);

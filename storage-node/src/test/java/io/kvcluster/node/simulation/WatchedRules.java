@@ -1,17 +1,17 @@
 package io.kvcluster.node.simulation;
 
-import io.kvcluster.node.NodeRules;
+import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.consensus.GroupSettings;
 import io.kvcluster.node.coordinator.Coordination;
 import io.kvcluster.node.coordinator.OperationEvents;
-import io.kvcluster.node.peer.clock.MembersClock;
-import io.kvcluster.node.repair.Repair;
+import io.kvcluster.node.peer.clock.CorrectedClock;
+import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
-import io.kvcluster.node.repair.RepairSetup;
+import io.kvcluster.node.repair.RepairManager;
 import io.kvcluster.node.replica.EpochGate;
 import io.kvcluster.node.replica.OwnershipRule;
-import io.kvcluster.node.replica.StampEnding;
+import io.kvcluster.node.replica.TimestampSuffix;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
@@ -30,14 +30,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The rules given, with a line in the story for each record that a replica appends, and for its end. Changes nothing. */
-final class WatchedRules implements NodeRules {
+final class WatchedRules implements NodeComponents {
     private static final int NAME = 8;
 
-    private final NodeRules rules;
+    private final NodeComponents rules;
     private final SimCluster cluster;
     private final SimMachine machine;
 
-    WatchedRules(NodeRules rules, SimMachine machine) {
+    WatchedRules(NodeComponents rules, SimMachine machine) {
         this.rules = rules;
         this.cluster = machine.cluster;
         this.machine = machine;
@@ -78,13 +78,13 @@ final class WatchedRules implements NodeRules {
             }
 
             @Override
-            public void distrust(int partition, Loop caller, Runnable durable) {
+            public void markSuspect(int partition, Loop caller, Runnable durable) {
                 cluster.trace.say(machine.name, () -> "empties partition " + partition);
                 Ring ring = machine.ring();
                 // a store that joins has given away what it held
                 machine.emptied |=
                         ring == null || !ring.joins(partition, store.identity().storeIdText());
-                records.distrust(partition, caller, durable);
+                records.markSuspect(partition, caller, durable);
             }
         };
     }
@@ -95,12 +95,12 @@ final class WatchedRules implements NodeRules {
     }
 
     @Override
-    public LongSupplier time(MembersClock members, Clock own) {
+    public LongSupplier time(CorrectedClock members, Clock own) {
         return rules.time(members, own);
     }
 
     @Override
-    public StampEnding ending(Supplier<@Nullable Ring> rings, String storeId) {
+    public TimestampSuffix ending(Supplier<@Nullable Ring> rings, String storeId) {
         return rules.ending(rings, storeId);
     }
 
@@ -120,7 +120,7 @@ final class WatchedRules implements NodeRules {
     }
 
     @Override
-    public Repair repair(RepairSetup setup, RepairEvents events) {
+    public RepairManager repair(RepairContext setup, RepairEvents events) {
         return rules.repair(setup, events);
     }
 

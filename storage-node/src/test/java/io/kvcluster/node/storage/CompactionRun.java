@@ -30,7 +30,7 @@ final class CompactionRun {
 
     private final long seed;
     private final SplittableRandom random;
-    private final Survivors.Factory rule;
+    private final RetentionRule.Factory rule;
     private SimulatedDisk disk;
     private SimulatedStore node;
     private int lives;
@@ -65,7 +65,7 @@ final class CompactionRun {
         }
     }
 
-    CompactionRun(long seed, Survivors.Factory rule) {
+    CompactionRun(long seed, RetentionRule.Factory rule) {
         this.seed = seed;
         this.random = new SplittableRandom(seed);
         this.rule = rule;
@@ -194,7 +194,7 @@ final class CompactionRun {
         node.on(partition(key), () -> {
             if (node.store.lookup(partition(key), name(key)) instanceof Lookup.Found found
                     && history.tombstones.contains(version(found))
-                    && node.store.forget(partition(key), name(key), found.at())) {
+                    && node.store.removeFromIndex(partition(key), name(key), found.at())) {
                 history.mayBeGone = Math.max(history.mayBeGone, version(found));
             }
         });
@@ -226,7 +226,7 @@ final class CompactionRun {
     private void keep(long target) {
         String text = "hint " + random.nextInt(1_000_000);
         node.store.hints().append(target, 1, Key.of("h"), text.getBytes(), 1, node.loops[0], result -> {
-            if (result instanceof HintLog.AppendResult.Kept(long id)) {
+            if (result instanceof HintLog.AppendResult.Stored(long id)) {
                 shelf(target).kept.put(id, text);
             }
         });
@@ -241,7 +241,7 @@ final class CompactionRun {
         shelf.doneIssued = Math.max(shelf.doneIssued, upTo);
         node.store
                 .hints()
-                .done(
+                .acknowledge(
                         target,
                         upTo,
                         node.loops[1],
@@ -285,7 +285,7 @@ final class CompactionRun {
     private void look(int key, AtomicReference<Integer> answer) {
         switch (node.store.lookup(partition(key), name(key))) {
             case Lookup.Absent() -> answer.set(0);
-            case Lookup.CannotSay(String why) -> throw new Broken("key " + key + ": " + why);
+            case Lookup.Unavailable(String why) -> throw new Broken("key " + key + ": " + why);
             case Lookup.Found found ->
                 node.store.read(partition(key), name(key), found.at(), read -> {
                     int version = version(found);

@@ -115,8 +115,8 @@ class EarlierStoreTest {
                 1 << 20,
                 1,
                 64,
-                HintBounds.USUAL,
-                CompactionBounds.USUAL);
+                HintBounds.DEFAULT,
+                CompactionBounds.DEFAULT);
         store = Store.open(
                 config, environment, IndexFactory.mapDb(disk, 32L << 20), new Loop[] {loop}, StoreListener.NONE);
         Awaitility.await().until(() -> store.report().indexReady());
@@ -140,8 +140,8 @@ class EarlierStoreTest {
         assertThat(store.identity().clusterId()).isEqualTo("earlier");
         assertThat(store.hlcFloor()).isGreaterThanOrEqualTo(5_000_000);
         assertThat(store.repairedUpTo(2)).isEqualTo(777);
-        assertThat(store.copyBegun(3)).isEqualTo(12);
-        assertThat(store.suspect(4)).isTrue();
+        assertThat(store.lastCopyEpoch(3)).isEqualTo(12);
+        assertThat(store.isSuspect(4)).isTrue();
         assertThat(store.report().suspectPartitions()).isEqualTo(1);
         assertThat(store.report().keys()).isEqualTo(KEYS);
         for (int key = 0; key < KEYS; key++) {

@@ -15,7 +15,7 @@ class ForgetTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(5));
 
     private static boolean forget(SimulatedStore node, String key, Location at) {
-        return node.await(0, done -> done.accept(node.store.forget(0, Key.of(key), at)));
+        return node.await(0, done -> done.accept(node.store.removeFromIndex(0, Key.of(key), at)));
     }
 
     private static Location at(SimulatedStore node, String key) {
@@ -32,7 +32,7 @@ class ForgetTest {
 
         assertThat(node.value(0, "a")).isEqualTo("absent");
         assertThat(node.keys(0, 10)).containsExactly("b");
-        assertThat((long) node.<Long>await(0, done -> done.accept(node.store.keys(0))))
+        assertThat((long) node.<Long>await(0, done -> done.accept(node.store.keyCount(0))))
                 .isEqualTo(1);
         node.close();
         disk.processEnded();

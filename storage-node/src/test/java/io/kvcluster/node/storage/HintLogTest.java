@@ -81,7 +81,7 @@ class HintLogTest {
 
     private void done(long target, long upTo) {
         boolean[] durable = {false};
-        node.store.hints().done(target, upTo, node.loops[0], () -> durable[0] = true);
+        node.store.hints().acknowledge(target, upTo, node.loops[0], () -> durable[0] = true);
         node.environment.runUntil(() -> durable[0]);
     }
 
@@ -105,7 +105,7 @@ class HintLogTest {
         HintLog.Target of = node.store.hints().report().targets().get(A);
         assertThat(of.hints()).isEqualTo(2);
         assertThat(of.oldestHlc()).isEqualTo(77);
-        assertThat(of.bytes()).isEqualTo(2 * LogEntry.bytes(10 + 2));
+        assertThat(of.bytes()).isEqualTo(2 * LogEntry.sizeInLog(10 + 2));
         assertThat(node.store.hints().report().hints()).isEqualTo(3);
         assertThat(node.store.hints().report().bytes()).isEqualTo(of.bytes() * 3 / 2);
     }
@@ -150,7 +150,7 @@ class HintLogTest {
     void aDroppedTargetHasNoHintsUntilNewOnesCome() throws StoreException {
         fillALog();
         boolean[] dropped = {false};
-        node.store.hints().drop(A, node.loops[0], () -> dropped[0] = true);
+        node.store.hints().discardAll(A, node.loops[0], () -> dropped[0] = true);
         node.environment.runUntil(() -> dropped[0]);
         assertThat(all(A, 10)).isEmpty();
         append(A, 0, "new", "1");
@@ -166,11 +166,11 @@ class HintLogTest {
     @Test
     void aBoundRefusesWritesNothingAndHoldsAfterARestart() throws StoreException {
         for (int i = 0; i < 20; i++) {
-            assertThat(append(A, 0, "a" + i, "r")).isInstanceOf(AppendResult.Kept.class);
+            assertThat(append(A, 0, "a" + i, "r")).isInstanceOf(AppendResult.Stored.class);
         }
         assertThat(append(A, 0, "more", "r")).isEqualTo(new AppendResult.Full("targetHints 20"));
         for (int i = 0; i < 10; i++) {
-            assertThat(append(B, 0, "b" + i, "r")).isInstanceOf(AppendResult.Kept.class);
+            assertThat(append(B, 0, "b" + i, "r")).isInstanceOf(AppendResult.Stored.class);
         }
         assertThat(append(B, 0, "more", "r")).isEqualTo(new AppendResult.Full("totalHints 30"));
 
@@ -178,7 +178,7 @@ class HintLogTest {
         assertThat(append(B, 0, "more", "r")).isEqualTo(new AppendResult.Full("totalHints 30"));
         assertThat(all(A, 7)).hasSize(20);
         done(A, ((Page) page(A, 0, 1)).upTo());
-        assertThat(append(A, 0, "more", "r")).isInstanceOf(AppendResult.Kept.class);
+        assertThat(append(A, 0, "more", "r")).isInstanceOf(AppendResult.Stored.class);
     }
 
     @Test
@@ -188,11 +188,12 @@ class HintLogTest {
             node.store.hints().append(A, 0, Key.of("k"), new byte[2_000], 1, node.loops[0], results::add);
         }
         node.environment.runUntil(() -> results.size() == 20);
-        assertThat(results.stream().filter(AppendResult.Kept.class::isInstance)).hasSize(8);
+        assertThat(results.stream().filter(AppendResult.Stored.class::isInstance))
+                .hasSize(8);
         assertThat(results.stream().filter(new AppendResult.Full("targetBytes 16384")::equals))
                 .hasSize(12);
         for (int i = 0; i < 4; i++) {
-            assertThat(append(B, 0, "k", "x".repeat(1_900))).isInstanceOf(AppendResult.Kept.class);
+            assertThat(append(B, 0, "k", "x".repeat(1_900))).isInstanceOf(AppendResult.Stored.class);
         }
         assertThat(append(B, 0, "k", "x".repeat(1_900))).isEqualTo(new AppendResult.Full("totalBytes 24576"));
     }
@@ -206,14 +207,14 @@ class HintLogTest {
         }
         disk.capacity(Long.MAX_VALUE / 4);
         node.environment.runFor(2_000_000_000);
-        assertThat(append(A, 0, "k", "r")).isInstanceOf(AppendResult.Kept.class);
+        assertThat(append(A, 0, "k", "r")).isInstanceOf(AppendResult.Stored.class);
         assertThat(node.store.hints().report().hints()).isEqualTo(1);
     }
 
     @Test
     void aDamagedHintIsNamedByItsPartitionAndTheOthersAreShown() {
         append(A, 1, "x", "whole");
-        AppendResult.Kept damaged = (AppendResult.Kept) append(A, 2, "x", "to be damaged");
+        AppendResult.Stored damaged = (AppendResult.Stored) append(A, 2, "x", "to be damaged");
         append(A, 3, "x", "whole too");
         byte[] log = disk.content(LogFiles.segment(1));
         int at = new String(log, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("to be damaged");

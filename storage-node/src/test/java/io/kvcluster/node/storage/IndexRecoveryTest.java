@@ -10,7 +10,7 @@ import io.kvcluster.node.storage.RecordStore.Lookup;
 import io.kvcluster.node.storage.index.Index;
 import io.kvcluster.node.storage.index.IndexEntry;
 import io.kvcluster.node.storage.index.IndexFactory;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.IndexedEntry;
 import io.kvcluster.node.storage.log.Location;
@@ -57,7 +57,7 @@ class IndexRecoveryTest {
         }
 
         @Override
-        public boolean outlivesTheProcess() {
+        public boolean isPersistent() {
             return true;
         }
 
@@ -106,7 +106,7 @@ class IndexRecoveryTest {
             }
 
             @Override
-            public List<Row> page(int partition, Optional<Key> after, int limit) {
+            public List<IndexRow> page(int partition, Optional<Key> after, int limit) {
                 call();
                 return index.page(partition, after, limit);
             }
@@ -130,7 +130,7 @@ class IndexRecoveryTest {
             }
 
             @Override
-            public void growAhead(Executor background) {}
+            public void preallocate(Executor background) {}
 
             @Override
             public void close() {
@@ -155,7 +155,7 @@ class IndexRecoveryTest {
         moody.throwAfterCalls = 1;
         node.on(0, () -> {
             node.store.append(0, Key.of("on its way"), "meta of 1".getBytes(), "1".getBytes(), 1, onTheirWay::add);
-            assertThat(node.store.lookup(0, Key.of("key-0"))).isInstanceOf(Lookup.CannotSay.class);
+            assertThat(node.store.lookup(0, Key.of("key-0"))).isInstanceOf(Lookup.Unavailable.class);
             node.store.append(0, Key.of("refused"), new byte[0], new byte[0], 1, onTheirWay::add);
             assertThat(onTheirWay).containsExactly(new AppendResult.Refused(Refusal.RECOVERING));
         });
@@ -254,7 +254,7 @@ class IndexRecoveryTest {
         int keys = node.fillSegments(3);
         for (int partition = 0; partition < 2; partition++) {
             moody.throwAfterCalls = 1;
-            assertThat(node.lookup(partition, Key.of("key-0"))).isInstanceOf(Lookup.CannotSay.class);
+            assertThat(node.lookup(partition, Key.of("key-0"))).isInstanceOf(Lookup.Unavailable.class);
         }
         assertThat(node.store.report().availablePartitions()).isZero();
 
@@ -290,7 +290,7 @@ class IndexRecoveryTest {
         disk.delete(LogFiles.index(at.segment()));
         restart();
         List<Boolean> suspected = new ArrayList<>();
-        Listening listening = new Listening(partition -> suspected.add(disk.exists(Suspects.NAME)));
+        Listening listening = new Listening(partition -> suspected.add(disk.exists(SuspectPartitions.NAME)));
 
         SimulatedStore again = SimulatedStore.opening(disk, listening);
         // Without its files worker, nobody but the rebuild reads the segment.
@@ -335,7 +335,7 @@ class IndexRecoveryTest {
         }
 
         @Override
-        public void groupDurable(int records, long nanos) {}
+        public void onFsync(int records, long nanos) {}
     }
 
     @Test
@@ -398,7 +398,7 @@ class IndexRecoveryTest {
                 RecoveryProgress.of(RecoveryProgress.Phase.READING_SEGMENTS, 2, 8, TimeUnit.SECONDS.toNanos(4));
         assertThat(progress.secondsLeft()).isEqualTo(12);
         assertThat(progress).hasToString("2 of 8 segments read, 12 s left");
-        assertThat(RecoveryProgress.of(RecoveryProgress.Phase.FILLING_PARTITIONS, 0, 8, 1))
+        assertThat(RecoveryProgress.of(RecoveryProgress.Phase.LOADING_PARTITIONS, 0, 8, 1))
                 .hasToString("0 of 8 partitions loaded");
     }
 

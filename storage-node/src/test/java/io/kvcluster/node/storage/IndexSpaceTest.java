@@ -9,7 +9,7 @@ import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.index.Index;
 import io.kvcluster.node.storage.index.IndexEntry;
 import io.kvcluster.node.storage.index.IndexFactory;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.Durability;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.StoreException;
@@ -35,7 +35,7 @@ class IndexSpaceTest {
     /** On the heap, with a file that grows as one in files would. */
     private final class InFiles implements IndexFactory {
         @Override
-        public boolean outlivesTheProcess() {
+        public boolean isPersistent() {
             return false;
         }
 
@@ -88,7 +88,7 @@ class IndexSpaceTest {
         }
 
         @Override
-        public List<Row> page(int partition, Optional<Key> after, int limit) {
+        public List<IndexRow> page(int partition, Optional<Key> after, int limit) {
             return index.page(partition, after, limit);
         }
 
@@ -115,7 +115,7 @@ class IndexSpaceTest {
         }
 
         @Override
-        public void growAhead(Executor background) {}
+        public void preallocate(Executor background) {}
 
         @Override
         public void close() {}

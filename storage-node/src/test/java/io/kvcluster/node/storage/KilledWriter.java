@@ -39,8 +39,8 @@ final class KilledWriter {
                 1 << 20,
                 1,
                 256,
-                HintBounds.USUAL,
-                CompactionBounds.USUAL);
+                HintBounds.DEFAULT,
+                CompactionBounds.DEFAULT);
     }
 
     public static void main(String[] arguments) throws Exception {

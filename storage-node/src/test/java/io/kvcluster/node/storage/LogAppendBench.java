@@ -60,7 +60,7 @@ public class LogAppendBench {
                     }
 
                     @Override
-                    public void groupDurable(int records, long nanos) {}
+                    public void onFsync(int records, long nanos) {}
                 });
         available.await();
     }

@@ -3,7 +3,7 @@ package io.kvcluster.node.storage;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.index.Row;
+import io.kvcluster.node.storage.index.IndexRow;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.HashMap;
@@ -62,14 +62,14 @@ public final class MemoryRecordStore implements RecordStore {
     @Override
     public Lookup lookup(int partition, Key key) {
         if (beingRebuilt.contains(partition)) {
-            return new Lookup.CannotSay("the index is being rebuilt");
+            return new Lookup.Unavailable("the index is being rebuilt");
         }
         Held held = of(partition).get(key);
         return held == null ? new Lookup.Absent() : new Lookup.Found(held.meta, held.at, held.lsn);
     }
 
     @Override
-    public void indexDamaged(int partition, RuntimeException how) {
+    public void reportIndexDamage(int partition, RuntimeException how) {
         beingRebuilt.add(partition);
     }
 
@@ -111,7 +111,7 @@ public final class MemoryRecordStore implements RecordStore {
     }
 
     @Override
-    public void forgetsStamps() {
+    public void markWritesDiscarded() {
         stampsForgotten = true;
     }
 
@@ -131,23 +131,23 @@ public final class MemoryRecordStore implements RecordStore {
     @Override
     public Scan scan(int partition, Optional<Key> after, int limit) {
         if (beingRebuilt.contains(partition)) {
-            return new Scan.CannotSay("the index is being rebuilt");
+            return new Scan.Unavailable("the index is being rebuilt");
         }
         var rest = after.map(key -> of(partition).tailMap(key, false)).orElse(of(partition));
-        List<Row> rows = rest.entrySet().stream()
+        List<IndexRow> rows = rest.entrySet().stream()
                 .limit(limit)
-                .map(e -> new Row(e.getKey(), e.getValue().meta, e.getValue().at, e.getValue().lsn))
+                .map(e -> new IndexRow(e.getKey(), e.getValue().meta, e.getValue().at, e.getValue().lsn))
                 .toList();
         return new Scan.Page(rows, rows.size() == rest.size());
     }
 
     @Override
-    public long keys(int partition) {
+    public long keyCount(int partition) {
         return of(partition).size();
     }
 
     @Override
-    public boolean forget(int partition, Key key, Location at) {
+    public boolean removeFromIndex(int partition, Key key, Location at) {
         Held held = of(partition).get(key);
         boolean lies = held != null && held.at.equals(at);
         if (lies) {
@@ -162,7 +162,7 @@ public final class MemoryRecordStore implements RecordStore {
     }
 
     @Override
-    public long copyBegun(int partition) {
+    public long lastCopyEpoch(int partition) {
         return copies.getOrDefault(partition, 0L);
     }
 
@@ -183,18 +183,18 @@ public final class MemoryRecordStore implements RecordStore {
     }
 
     @Override
-    public boolean suspect(int partition) {
+    public boolean isSuspect(int partition) {
         return suspects.contains(partition);
     }
 
     @Override
-    public void distrust(int partition, Loop caller, Runnable durable) {
+    public void markSuspect(int partition, Loop caller, Runnable durable) {
         suspects.add(partition);
         caller.post(durable);
     }
 
     @Override
-    public void clearSuspicion(int partition, Loop caller, Runnable durable) {
+    public void clearSuspect(int partition, Loop caller, Runnable durable) {
         suspects.remove(partition);
         caller.post(durable);
     }

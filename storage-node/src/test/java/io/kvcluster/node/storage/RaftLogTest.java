@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.log.LogFiles;
 import io.kvcluster.node.storage.log.StoreException;
-import io.kvcluster.node.storage.raft.RaftLog.Kept;
+import io.kvcluster.node.storage.raft.RaftLog.Recovered;
 import io.kvcluster.node.storage.raft.RaftLog.Write;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,9 +33,9 @@ class RaftLogTest {
         open();
     }
 
-    private Kept<byte[]> kept(int partition) {
-        AtomicReference<Kept<byte[]>> kept = new AtomicReference<>();
-        node.loop(partition).post(() -> node.store.raftLog().kept(partition, bytes -> bytes, kept::set));
+    private Recovered<byte[]> kept(int partition) {
+        AtomicReference<Recovered<byte[]>> kept = new AtomicReference<>();
+        node.loop(partition).post(() -> node.store.raftLog().load(partition, bytes -> bytes, kept::set));
         node.environment.runUntil(() -> kept.get() != null);
         return kept.get();
     }
@@ -58,10 +58,11 @@ class RaftLogTest {
         return new Write(state.getBytes(), start, last, bytes);
     }
 
-    private static String text(Kept<byte[]> kept) {
+    private static String text(Recovered<byte[]> kept) {
         List<String> entries = kept.entries().stream().map(String::new).toList();
         String state = kept.state() == null ? "nothing" : new String(kept.state());
-        return state + " " + (entries.isEmpty() ? "" : kept.first()) + entries + (kept.whole() ? "" : " damaged");
+        return state + " " + (entries.isEmpty() ? "" : kept.firstIndex()) + entries
+                + (kept.isIntact() ? "" : " damaged");
     }
 
     @Test
@@ -99,7 +100,7 @@ class RaftLogTest {
     @Test
     void aGroupThatThisStoreLeftIsForgotten() throws StoreException {
         write(P, write("term 1", 0, 0, "a", "b"));
-        node.loop(P).post(() -> node.store.raftLog().forget(P));
+        node.loop(P).post(() -> node.store.raftLog().discard(P));
         write(2, write("term 1", 0, 0));
         powerCut();
         assertThat(text(kept(P))).isEqualTo("nothing []");

@@ -21,8 +21,8 @@ public class RecordsAround implements RecordStore {
     }
 
     @Override
-    public void indexDamaged(int partition, RuntimeException how) {
-        records.indexDamaged(partition, how);
+    public void reportIndexDamage(int partition, RuntimeException how) {
+        records.reportIndexDamage(partition, how);
     }
 
     @Override
@@ -43,8 +43,8 @@ public class RecordsAround implements RecordStore {
     }
 
     @Override
-    public void forgetsStamps() {
-        records.forgetsStamps();
+    public void markWritesDiscarded() {
+        records.markWritesDiscarded();
     }
 
     @Override
@@ -53,8 +53,8 @@ public class RecordsAround implements RecordStore {
     }
 
     @Override
-    public boolean forget(int partition, Key key, Location at) {
-        return records.forget(partition, key, at);
+    public boolean removeFromIndex(int partition, Key key, Location at) {
+        return records.removeFromIndex(partition, key, at);
     }
 
     @Override
@@ -68,8 +68,8 @@ public class RecordsAround implements RecordStore {
     }
 
     @Override
-    public long copyBegun(int partition) {
-        return records.copyBegun(partition);
+    public long lastCopyEpoch(int partition) {
+        return records.lastCopyEpoch(partition);
     }
 
     @Override
@@ -83,28 +83,28 @@ public class RecordsAround implements RecordStore {
     }
 
     @Override
-    public long keys(int partition) {
-        return records.keys(partition);
+    public long keyCount(int partition) {
+        return records.keyCount(partition);
     }
 
     @Override
-    public boolean suspect(int partition) {
-        return records.suspect(partition);
+    public boolean isSuspect(int partition) {
+        return records.isSuspect(partition);
     }
 
     @Override
-    public boolean damaged(int partition) {
-        return records.damaged(partition);
+    public boolean isDamaged(int partition) {
+        return records.isDamaged(partition);
     }
 
     @Override
-    public void distrust(int partition, Loop caller, Runnable durable) {
-        records.distrust(partition, caller, durable);
+    public void markSuspect(int partition, Loop caller, Runnable durable) {
+        records.markSuspect(partition, caller, durable);
     }
 
     @Override
-    public void clearSuspicion(int partition, Loop caller, Runnable durable) {
-        records.clearSuspicion(partition, caller, durable);
+    public void clearSuspect(int partition, Loop caller, Runnable durable) {
+        records.clearSuspect(partition, caller, durable);
     }
 
     @Override

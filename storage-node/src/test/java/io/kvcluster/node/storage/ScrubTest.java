@@ -36,7 +36,7 @@ class ScrubTest {
             }
 
             @Override
-            public void groupDurable(int records, long nanos) {}
+            public void onFsync(int records, long nanos) {}
         });
         node.awaitReady();
     }
@@ -50,7 +50,7 @@ class ScrubTest {
         Optional<Key> after = Optional.empty();
         do {
             Scrub.Slice slice = (Scrub.Slice) slice(partition, after, limit);
-            slice.whole().forEach(row -> found.add(row.key().toString()));
+            slice.intact().forEach(row -> found.add(row.key().toString()));
             slice.corrupt().forEach(key -> corrupt.add(key.toString()));
             after = slice.next();
         } while (after.isPresent());
@@ -93,7 +93,7 @@ class ScrubTest {
             node.environment.runUntil(() -> results.size() == 12);
             int expected = (keys + 3) / 4;
             assertThat(results).allSatisfy(result -> {
-                assertThat(((Scrub.Slice) result).whole()).hasSize(expected);
+                assertThat(((Scrub.Slice) result).intact()).hasSize(expected);
                 assertThat(((Scrub.Slice) result).corrupt()).isEmpty();
             });
         }

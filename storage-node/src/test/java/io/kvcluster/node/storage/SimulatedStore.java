@@ -78,7 +78,7 @@ final class SimulatedStore {
     }
 
     /** With a rule of compaction that may be wrong. */
-    static SimulatedStore ready(long seed, Disk disk, String bootId, StoreConfig config, Survivors.Factory rule)
+    static SimulatedStore ready(long seed, Disk disk, String bootId, StoreConfig config, RetentionRule.Factory rule)
             throws StoreException {
         SimulatedStore opened = new SimulatedStore(seed, disk, bootId);
         opened.store =
@@ -195,7 +195,7 @@ final class SimulatedStore {
     String value(int partition, String key) {
         return switch (lookup(partition, Key.of(key))) {
             case Lookup.Absent() -> "absent";
-            case Lookup.CannotSay(String why) -> "cannot say";
+            case Lookup.Unavailable(String why) -> "cannot say";
             case Lookup.Found found ->
                 switch (read(partition, Key.of(key), found.at())) {
                     case ReadResult.Bytes(byte[] record) -> {

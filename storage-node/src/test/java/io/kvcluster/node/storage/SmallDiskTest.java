@@ -19,7 +19,7 @@ class SmallDiskTest {
     void aVolumeOf256MiBTakesDataAndIsNotFullFromItsBeginning() throws Exception {
         disk.capacity(VOLUME_BYTES);
         StoreConfig usual = StoreConfig.of(4, new Durability.Fsync(), 1 << 20, 1);
-        SimulatedStore node = SimulatedStore.open(1, disk, "boot", usual.on(disk.totalBytes()));
+        SimulatedStore node = SimulatedStore.open(1, disk, "boot", usual.forDiskSize(disk.totalBytes()));
         node.awaitReady();
         for (int i = 0; i < 80; i++) {
             assertThat(node.append(i % 4, "key-" + i, "v".repeat(1 << 19)))
@@ -33,7 +33,7 @@ class SmallDiskTest {
     @Test
     void largerDisksKeepTheirSegments() {
         StoreConfig usual = StoreConfig.of(4, new Durability.Fsync(), 1 << 20, 1);
-        assertThat(usual.on(1L << 30)).isEqualTo(usual);
+        assertThat(usual.forDiskSize(1L << 30)).isEqualTo(usual);
     }
 
     @Test
@@ -64,7 +64,7 @@ class SmallDiskTest {
                 from.partitions(),
                 from.durability(),
                 segmentBytes,
-                from.groupBytes(),
+                from.maxBatchBytes(),
                 from.queueRecords(),
                 from.queueBytes(),
                 from.cacheBytes(),

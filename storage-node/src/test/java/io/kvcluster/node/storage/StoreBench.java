@@ -88,7 +88,7 @@ public final class StoreBench {
         public void partitionAvailable(int partition) {}
 
         @Override
-        public void groupDurable(int records, long nanos) {
+        public void onFsync(int records, long nanos) {
             longest.accumulateAndGet(nanos, Math::max);
         }
     }
@@ -210,7 +210,7 @@ public final class StoreBench {
     }
 
     private void appends(int writers, int seconds, boolean print) throws Exception {
-        Distribution groupsBefore = store.report().log().groupRecords();
+        Distribution groupsBefore = store.report().log().batchEntries();
         long began = System.nanoTime();
         CountDownLatch ended = new CountDownLatch(writers);
         Writer[] all = IntStream.range(0, writers)
@@ -221,7 +221,7 @@ public final class StoreBench {
         double took = (System.nanoTime() - began) / 1e9;
         TimeUnit.MILLISECONDS.sleep(1_500);
         if (print) {
-            Distribution groups = store.report().log().groupRecords();
+            Distribution groups = store.report().log().batchEntries();
             double count = groups.count() - groupsBefore.count();
             long[] sorted = Latencies.sorted(
                     Arrays.stream(all).map(writer -> writer.latencies).toArray(Latencies[]::new));

@@ -7,7 +7,7 @@ import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.RecordStore.AppendResult;
 import io.kvcluster.node.storage.RecordStore.Lookup;
-import io.kvcluster.node.storage.Survivors.Candidate;
+import io.kvcluster.node.storage.RetentionRule.Candidate;
 import io.kvcluster.node.storage.hints.HintLog;
 import io.kvcluster.node.storage.log.CompactionBounds;
 import io.kvcluster.node.storage.log.CompactionReport;
@@ -45,7 +45,7 @@ class StoreCompactionTest {
 
     private boolean forget(int partition, String key) {
         return node.await(
-                partition, done -> done.accept(node.store.forget(partition, Key.of(key), at(partition, key))));
+                partition, done -> done.accept(node.store.removeFromIndex(partition, Key.of(key), at(partition, key))));
     }
 
     private long logBytes() {
@@ -191,8 +191,8 @@ class StoreCompactionTest {
             node.environment.runUntil(() -> results[at] != null);
         }
         boolean[] done = {false};
-        long second = ((HintLog.AppendResult.Kept) results[1]).id();
-        node.store.hints().done(9, second, node.loops[0], () -> done[0] = true);
+        long second = ((HintLog.AppendResult.Stored) results[1]).id();
+        node.store.hints().acknowledge(9, second, node.loops[0], () -> done[0] = true);
         node.environment.runUntil(() -> done[0]);
         for (int i = 0; i < 6; i++) {
             for (int version = 0; version < 30; version++) {
@@ -266,7 +266,7 @@ class StoreCompactionTest {
         int cuts = 0;
         long removed = 0;
         for (int seed = 0; cuts < 200; seed++) {
-            CompactionRun run = new CompactionRun(seed, HidingRule::new);
+            CompactionRun run = new CompactionRun(seed, ShadowRetentionRule::new);
             assertThat(run.until(12)).as("seed %d", seed).isEmpty();
             cuts += run.cuts();
             removed += run.segmentsRemoved();
@@ -274,7 +274,7 @@ class StoreCompactionTest {
         assertThat(removed).as("segments that were compacted").isGreaterThan(200);
     }
 
-    private static boolean caught(Survivors.Factory rule, int seeds) {
+    private static boolean caught(RetentionRule.Factory rule, int seeds) {
         for (int seed = 0; seed < seeds; seed++) {
             Optional<String> found = new CompactionRun(seed, rule).until(12);
             if (found.isPresent()) {
@@ -285,27 +285,27 @@ class StoreCompactionTest {
     }
 
     /** The rule with one of its parts left out. */
-    private record Wrong(Survivors right, boolean records, boolean drops) implements Survivors {
+    private record Wrong(RetentionRule right, boolean records, boolean drops) implements RetentionRule {
         @Override
-        public boolean needs(Candidate record, long dropped) {
-            return !records && right.needs(record, dropped);
+        public boolean mustRetain(Candidate record, long dropped) {
+            return !records && right.mustRetain(record, dropped);
         }
 
         @Override
-        public boolean needsDrop(int partition, long lsn) {
-            return !drops && right.needsDrop(partition, lsn);
+        public boolean mustRetainDrop(int partition, long lsn) {
+            return !drops && right.mustRetainDrop(partition, lsn);
         }
     }
 
     @Test
     void aTombstoneThatLeavesTheLogTooEarlyIsCaught() {
-        assertThat(caught(others -> new Wrong(new HidingRule(others), true, false), 60))
+        assertThat(caught(others -> new Wrong(new ShadowRetentionRule(others), true, false), 60))
                 .isTrue();
     }
 
     @Test
     void aDropThatLeavesTheLogTooEarlyIsCaught() {
-        assertThat(caught(others -> new Wrong(new HidingRule(others), false, true), 60))
+        assertThat(caught(others -> new Wrong(new ShadowRetentionRule(others), false, true), 60))
                 .isTrue();
     }
 

@@ -162,18 +162,18 @@ class StoreDamageTest {
         assertThat(suspects()).isEqualTo(4);
 
         boolean[] saved = {false};
-        node.store.clearSuspicion(2, node.loop(2), () -> saved[0] = true);
+        node.store.clearSuspect(2, node.loop(2), () -> saved[0] = true);
         node.environment.runUntil(() -> saved[0]);
         boolean[] suspect = new boolean[4];
         for (int partition = 0; partition < 4; partition++) {
-            suspect[partition] = node.store.suspect(partition);
+            suspect[partition] = node.store.isSuspect(partition);
         }
         assertThat(suspect).containsExactly(true, true, false, true);
 
         restartInOrder();
         kill();
         assertThat(suspects()).isEqualTo(3);
-        assertThat(node.store.suspect(2)).isFalse();
+        assertThat(node.store.isSuspect(2)).isFalse();
     }
 
     @Test

@@ -391,7 +391,7 @@ class StoreDiskTest {
     @Test
     void aRecordLargerThanASegmentIsRefusedAndTheLargestThatFitsIsKept() throws StoreException {
         SimulatedStore node = SimulatedStore.ready(disk);
-        int room = LogFiles.largestPayload(SimulatedStore.SEGMENT_BYTES) - RecordPayload.FIXED - 1;
+        int room = LogFiles.largestPayload(SimulatedStore.SEGMENT_BYTES) - RecordPayload.PREFIX_BYTES - 1;
         byte[] largest = new byte[room];
         largest[room - 1] = 42;
 

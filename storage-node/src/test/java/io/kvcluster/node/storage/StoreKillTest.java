@@ -126,7 +126,7 @@ class StoreKillTest {
             switch (lookup) {
                 case Lookup.Absent() ->
                     end(checked, () -> assertThat(acknowledged[key]).isZero());
-                case Lookup.CannotSay(String why) -> checked.completeExceptionally(new AssertionError(why));
+                case Lookup.Unavailable(String why) -> checked.completeExceptionally(new AssertionError(why));
                 case Lookup.Found found ->
                     store.read(
                             partition,

@@ -272,7 +272,7 @@ class StoreLifecycleTest {
         node.close();
         assertThat(results).hasSize(50).allMatch(AppendResult.Durable.class::isInstance);
         assertThat(node.append(0, "late", "1")).isEqualTo(new AppendResult.Refused(Refusal.FAILED));
-        assertThat(node.lookup(0, Key.of("key-0"))).isInstanceOf(Lookup.CannotSay.class);
+        assertThat(node.lookup(0, Key.of("key-0"))).isInstanceOf(Lookup.Unavailable.class);
     }
 
     @Test

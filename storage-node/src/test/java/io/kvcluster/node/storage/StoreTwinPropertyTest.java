@@ -217,7 +217,7 @@ class StoreTwinPropertyTest {
             assertThat(node.append(partition, key.toString(), tombstone)).isInstanceOf(AppendResult.Durable.class);
             boolean forgotten = node.await(partition, done -> {
                 RecordStore.Lookup.Found found = (RecordStore.Lookup.Found) node.store.lookup(partition, key);
-                done.accept(node.store.forget(partition, key, found.at()));
+                done.accept(node.store.removeFromIndex(partition, key, found.at()));
             });
             assertThat(forgotten).isTrue();
             twin.get(partition).remove(key);

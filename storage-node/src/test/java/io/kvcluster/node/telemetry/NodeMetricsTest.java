@@ -6,7 +6,7 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.OperationEvents.Kind;
-import io.kvcluster.node.repair.RepairEvents.ExchangeEnd;
+import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,12 +19,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class NodeMetricsTest {
-    private static final Outcome.Service SERVICE = new Outcome.Service("n", ConsistencyLevel.QUORUM, 2, 1);
+    private static final Outcome.ServingInfo SERVICE = new Outcome.ServingInfo("n", ConsistencyLevel.QUORUM, 2, 1);
 
     private final NodeMetrics metrics = new NodeMetrics("demo", "demo-0", "0.1.0");
 
     NodeMetricsTest() {
-        metrics.observe(new FixedGauges());
+        metrics.registerGauges(new FixedGauges());
     }
 
     @Test
@@ -93,7 +93,7 @@ class NodeMetricsTest {
     @Test
     void eachKindOfViolationHasItsOwnSeries() {
         for (ConsistencyViolation kind : ConsistencyViolation.values()) {
-            metrics.replication().violated(kind);
+            metrics.replication().recordViolation(kind);
             assertThat(text())
                     .contains(
                             "kvstore_consistency_violations_total{kind=\"" + OperationMetrics.label(kind) + "\"} 1.0");
@@ -183,7 +183,7 @@ class NodeMetricsTest {
     void repairEventsAddUp() {
         metrics.repair().hint(RepairMetrics.Hint.STORED);
         metrics.repair().hint(RepairMetrics.Hint.REPLAYED);
-        metrics.repair().exchanged(ExchangeEnd.REPAIRED);
+        metrics.repair().sessionCompleted(SessionOutcome.REPAIRED);
         metrics.repair().keyRepaired();
         metrics.repair().bytesMoved(1_024);
         metrics.repair().tombstonesCollected(3);

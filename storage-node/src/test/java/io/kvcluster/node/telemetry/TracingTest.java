@@ -31,20 +31,20 @@ class TracingTest {
 
     @Test
     void withoutSomethingThatKeepsSpansItIsOff() {
-        assertThat(new Tracing(OpenTelemetry.noop(), "demo-0").on()).isFalse();
-        assertThat(tracing.on()).isTrue();
+        assertThat(new Tracing(OpenTelemetry.noop(), "demo-0").isEnabled()).isFalse();
+        assertThat(tracing.isEnabled()).isTrue();
         assertThat(KEPT.getSpans()).as("the probe is not exported").isEmpty();
     }
 
     @Test
     void anOperationIsASpanWithItsLevelReplicasHedgesAndRepairs() {
         OperationSpan span = tracing.begin(Kind.GET, 7, "order-1");
-        span.asked("demo-0", "read");
-        span.asked("demo-1", "read");
-        span.answered("demo-0");
+        span.requestSent("demo-0", "read");
+        span.requestSent("demo-1", "read");
+        span.responseReceived("demo-0");
         span.hedged();
-        span.asked("demo-2", "read");
-        span.answered("demo-2");
+        span.requestSent("demo-2", "read");
+        span.responseReceived("demo-2");
         span.merged(2);
         span.repaired("demo-0");
         span.finished(
@@ -52,7 +52,7 @@ class TracingTest {
                 new Outcome.Read(
                         List.of(new Outcome.Version(1, new byte[0], false)),
                         new byte[0],
-                        new Outcome.Service("demo-0", ConsistencyLevel.QUORUM, 2, 1)));
+                        new Outcome.ServingInfo("demo-0", ConsistencyLevel.QUORUM, 2, 1)));
         SpanData data = KEPT.getSpans().getFirst();
         assertThat(data.getName()).isEqualTo("kv get");
         assertThat(text(data, "kvcluster.consistency")).isEqualTo("quorum");
@@ -82,8 +82,8 @@ class TracingTest {
     @Test
     void theReplicasPartAndAForwardedOperationAreChildrenOverTheWire() {
         OperationSpan span = tracing.begin(Kind.PUT, 0, "");
-        tracing.served(span.context(), "write").run();
-        tracing.within(
+        tracing.startReplicaSpan(span.context(), "write").run();
+        tracing.runInTrace(
                 span.context(),
                 () -> tracing.begin(Kind.PUT, 0, "")
                         .finished(ConsistencyLevel.ONE, new Outcome.Unknown(Reason.TIMEOUT, "late")));
@@ -118,13 +118,13 @@ class TracingTest {
                         .build())
                 .build();
         Tracing sampledAway = new Tracing(never, "demo-0");
-        assertThat(sampledAway.on()).isTrue();
+        assertThat(sampledAway.isEnabled()).isTrue();
         assertThat(sampledAway.begin(Kind.GET, 0, "").context()).isEmpty();
     }
 
     @Test
     void aContextOfAnotherFormIsNoParent() {
-        tracing.served(new byte[] {1, 2, 3}, "read").run();
+        tracing.startReplicaSpan(new byte[] {1, 2, 3}, "read").run();
         assertThat(KEPT.getSpans().getFirst().getParentSpanContext().isValid()).isFalse();
     }
 

@@ -37,8 +37,8 @@ class VersionValuesTest {
         assertThat(context.covers(new Dot(5, A))).isTrue();
         assertThat(context.covers(new Dot(6, A))).isFalse();
         assertThat(context.covers(new Dot(1, A2))).isFalse();
-        assertThat(context.seenOf(B)).isEqualTo(3);
-        assertThat(context.seenOf(A2)).isZero();
+        assertThat(context.highestOf(B)).isEqualTo(3);
+        assertThat(context.highestOf(A2)).isZero();
         assertThat(context.isEmpty()).isFalse();
         assertThat(Context.EMPTY.isEmpty()).isTrue();
         assertThat(Context.EMPTY.greatestHlc()).isZero();

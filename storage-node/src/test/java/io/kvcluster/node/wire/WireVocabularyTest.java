@@ -47,10 +47,11 @@ class WireVocabularyTest {
 
     @Test
     void aNumberOrNameThatIsNoLevelIsRefusedWithTheListOfLevels() {
-        var byNumber = catchThrowableOfType(RefusedException.class, () -> Levels.decode(Consistency.UNRECOGNIZED, 99));
-        assertThat(byNumber.refusal().reason()).isEqualTo(Reason.INVALID_CONSISTENCY);
-        assertThat(byNumber.refusal().value()).isEqualTo("99");
-        var byName = catchThrowableOfType(RefusedException.class, () -> Levels.parse("sometimes"));
+        var byNumber =
+                catchThrowableOfType(InvalidRequestException.class, () -> Levels.decode(Consistency.UNRECOGNIZED, 99));
+        assertThat(byNumber.error().reason()).isEqualTo(Reason.INVALID_CONSISTENCY);
+        assertThat(byNumber.error().value()).isEqualTo("99");
+        var byName = catchThrowableOfType(InvalidRequestException.class, () -> Levels.parse("sometimes"));
         assertThat(byName).hasMessageContaining("consistency 'sometimes'").hasMessageContaining(RequestRules.LEVELS);
     }
 

@@ -8,7 +8,7 @@ import io.kvcluster.client.bench.Bench;
 import io.kvcluster.client.bench.BenchPlan;
 import io.kvcluster.client.bench.KeyDistribution;
 import io.kvcluster.client.bench.Pace;
-import io.kvcluster.client.bench.ServerFigures;
+import io.kvcluster.client.bench.ServerMetrics;
 import io.kvcluster.client.bench.Sweep;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
@@ -182,26 +182,26 @@ public final class BenchCommand implements Callable<Integer> {
         BenchPlan.check("threads", networkThreads, 1, KvClientConfig.MOST_NETWORK_THREADS);
         try (KvClient client = KvClient.connect(config.withChannelsPerNode(channels)
                 .withNetworkThreads(networkThreads)
-                .withMaxInFlight(2 * Pace.MOST_IN_FLIGHT))) {
+                .withMaxInFlight(2 * Pace.MAX_IN_FLIGHT))) {
             if (!client.awaitConnected(connection.timeout()) && client.ring().isEmpty()) {
                 throw new IOException(connection.unreachable("no ring", "NO_RING"));
             }
-            ServerFigures.of(servers, client).check();
+            ServerMetrics.of(servers, client).check();
             Instant started = Instant.now();
             List<BenchRun> runs = new ArrayList<>();
             for (BenchPlan plan : plans) {
                 runs.add(run(client, plan, runs.size(), plans.size()));
             }
             report(runs, started);
-            return runs.stream().allMatch(run -> run.result().operations() > 0) ? ExitCode.DONE : ExitCode.FAILED;
+            return runs.stream().allMatch(run -> run.result().operations() > 0) ? ExitCode.OK : ExitCode.FAILED;
         }
     }
 
     private List<BenchPlan> plans() {
-        List<Double> asked = rates;
-        List<Pace> paces = asked == null
+        List<Double> requestedRates = rates;
+        List<Pace> paces = requestedRates == null
                 ? concurrency.stream().<Pace>map(Pace.Closed::new).toList()
-                : asked.stream().<Pace>map(Pace.Open::new).toList();
+                : requestedRates.stream().<Pace>map(Pace.Open::new).toList();
         BenchPlan base = new BenchPlan(
                 connection.options(levels.getFirst()),
                 paces.getFirst(),
@@ -217,7 +217,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private BenchRun run(KvClient client, BenchPlan plan, int index, int steps) throws InterruptedException {
-        ServerFigures figures = ServerFigures.of(servers, client);
+        ServerMetrics figures = ServerMetrics.of(servers, client);
         Bench bench = new Bench(client, plan);
         String title = steps == 1 ? "" : (index + 1) + "/" + steps + " " + BenchRun.title(plan) + ": ";
         BenchProgress progress = new BenchProgress(bench, plan, title);

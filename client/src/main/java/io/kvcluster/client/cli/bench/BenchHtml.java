@@ -84,7 +84,7 @@ final class BenchHtml {
     private void run(BenchRun run) {
         html.add("<h2>%s</h2>", run.title());
         if (run.fellBehind()) {
-            html.add("<p class=\"warn\">%s</p>", BenchReport.behind(run));
+            html.add("<p class=\"warn\">%s</p>", BenchReport.backlogWarning(run));
         }
         html.raw(
                         "<div class=\"scroll\"><table><tr><th></th><th>op/s</th><th>mean</th><th>p50</th><th>p90</th><th>p99</th>")

@@ -36,12 +36,12 @@ final class BenchJson {
         json.set("reads", json(result.reads()));
         json.set("puts", json(result.puts()));
         json.put("clientCpuMicrosPerOperation", result.clientCpuMicrosPerOperation());
-        result.behind().ifPresent(behind -> json.put("behind", behind));
+        result.backlog().ifPresent(behind -> json.put("behind", behind));
         run.serverCpuMicros().ifPresent(micros -> json.put("serverCpuMicrosPerOperation", micros));
         run.serverResidentBytes().ifPresent(bytes -> json.put("serverResidentBytes", bytes));
         ArrayNode nodes = json.putArray("servers");
-        run.figures()
-                .used()
+        run.metrics()
+                .usage()
                 .forEach(used -> nodes.addObject()
                         .put("node", used.node())
                         .put("cpuSeconds", used.cpuSeconds())

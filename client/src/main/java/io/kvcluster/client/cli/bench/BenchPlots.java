@@ -1,9 +1,9 @@
 package io.kvcluster.client.cli.bench;
 
 import io.kvcluster.client.bench.Latencies;
-import io.kvcluster.client.bench.Moment;
 import io.kvcluster.client.bench.Pace;
-import io.kvcluster.client.bench.ServerFigures;
+import io.kvcluster.client.bench.ServerMetrics;
+import io.kvcluster.client.bench.TimelineSample;
 import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.plot.BarChart;
 import io.kvcluster.client.plot.LineChart;
@@ -38,16 +38,18 @@ final class BenchPlots {
         List<Plot> plots = new ArrayList<>();
         plots.add(new Plot(
                 "throughput",
-                compared("Throughput", "op/s", false, runs, run -> run.result().perSecond())));
+                comparisonChart(
+                        "Throughput", "op/s", false, runs, run -> run.result().perSecond())));
         plots.add(new Plot(
-                "latency-p50", compared("Median latency", "ms", true, runs, run -> worst(run, Latencies::p50) / 1e3)));
+                "latency-p50",
+                comparisonChart("Median latency", "ms", true, runs, run -> worst(run, Latencies::p50) / 1e3)));
         plots.add(new Plot(
                 "latency-p99",
-                compared("99th percentile latency", "ms", true, runs, run -> worst(run, Latencies::p99) / 1e3)));
+                comparisonChart("99th percentile latency", "ms", true, runs, run -> worst(run, Latencies::p99) / 1e3)));
         if (runs.stream().allMatch(run -> run.serverCpuMicros().isPresent())) {
             plots.add(new Plot(
                     "server-cpu",
-                    compared(
+                    comparisonChart(
                             "Server CPU time per operation",
                             "µs",
                             false,
@@ -58,14 +60,14 @@ final class BenchPlots {
     }
 
     static List<Plot> of(BenchRun run, String prefix) {
-        List<Moment> timeline = run.result().timeline();
+        List<TimelineSample> timeline = run.result().timeline();
         List<Plot> plots = new ArrayList<>();
         if (timeline.size() > 1) {
             plots.add(new Plot(prefix + "throughput-over-time", throughput(timeline)));
             plots.add(new Plot(prefix + "latency-over-time", latency(timeline)));
         }
         plots.add(new Plot(prefix + "percentiles", percentiles(run)));
-        if (!run.figures().used().isEmpty()) {
+        if (!run.metrics().usage().isEmpty()) {
             plots.add(new Plot(prefix + "servers", memory(run)));
         }
         return plots;
@@ -77,7 +79,7 @@ final class BenchPlots {
                 figure.applyAsDouble(run.result().puts()));
     }
 
-    private static String compared(
+    private static String comparisonChart(
             String title, String unit, boolean logarithmic, List<BenchRun> runs, ToDoubleFunction<BenchRun> figure) {
         long paces = runs.stream().map(run -> run.plan().pace()).distinct().count();
         if (paces == 1) {
@@ -127,17 +129,17 @@ final class BenchPlots {
         return run.plan().request().level().label() + ", " + run.plan().readPercent() + "% reads";
     }
 
-    private static String throughput(List<Moment> timeline) {
+    private static String throughput(List<TimelineSample> timeline) {
         List<Series> lines = new ArrayList<>();
         lines.add(line("all", timeline, moment -> moment.readsPerSecond() + moment.putsPerSecond()));
-        lines.add(line("reads", timeline, Moment::readsPerSecond));
-        lines.add(line("puts", timeline, Moment::putsPerSecond));
+        lines.add(line("reads", timeline, TimelineSample::readsPerSecond));
+        lines.add(line("puts", timeline, TimelineSample::putsPerSecond));
         lines.removeIf(line -> line.y().stream().allMatch(value -> value == 0));
         return LineChart.of("Throughput over time", "seconds", "op/s", lines).svg();
     }
 
-    private static String latency(List<Moment> timeline) {
-        List<Moment> answered =
+    private static String latency(List<TimelineSample> timeline) {
+        List<TimelineSample> answered =
                 timeline.stream().filter(moment -> moment.p50() > 0).toList();
         return LineChart.of(
                         "Latency over time, reads and puts together",
@@ -151,10 +153,10 @@ final class BenchPlots {
                 .svg();
     }
 
-    private static Series line(String name, List<Moment> timeline, ToDoubleFunction<Moment> figure) {
+    private static Series line(String name, List<TimelineSample> timeline, ToDoubleFunction<TimelineSample> figure) {
         return new Series(
                 name,
-                timeline.stream().map(Moment::second).toList(),
+                timeline.stream().map(TimelineSample::second).toList(),
                 timeline.stream().map(figure::applyAsDouble).toList());
     }
 
@@ -192,7 +194,7 @@ final class BenchPlots {
     }
 
     private static String memory(BenchRun run) {
-        List<ServerFigures.Used> used = run.figures().used();
+        List<ServerMetrics.NodeUsage> used = run.metrics().usage();
         List<List<Double>> values = List.of(
                 used.stream().map(each -> each.residentBefore() / (1 << 20)).toList(),
                 used.stream().map(each -> each.residentAfter() / (1 << 20)).toList());

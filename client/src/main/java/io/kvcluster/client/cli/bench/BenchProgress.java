@@ -28,7 +28,7 @@ final class BenchProgress {
     String line() {
         Bench.Phase now = bench.phase();
         long nanos = System.nanoTime();
-        long count = now == Bench.Phase.LOAD ? bench.loaded() : bench.answered();
+        long count = now == Bench.Phase.LOAD ? bench.loaded() : bench.succeeded();
         if (now != phase) { // The first line of a phase has no interval from which to compute a rate.
             phase = now;
             phaseBegin = nanos;
@@ -43,12 +43,12 @@ final class BenchProgress {
         Duration spent = Duration.ofNanos(nanos - phaseBegin);
         return switch (now) {
             case LOAD -> text(now, (double) count / plan.keys(), rate);
-            case WARM_UP -> text(now, share(spent, plan.warmUp()), rate);
-            case MEASURE -> text(now, share(spent, plan.duration()), rate);
+            case WARM_UP -> text(now, fraction(spent, plan.warmUp()), rate);
+            case MEASURE -> text(now, fraction(spent, plan.duration()), rate);
         };
     }
 
-    private static double share(Duration spent, Duration whole) {
+    private static double fraction(Duration spent, Duration whole) {
         return Math.min(1, spent.toNanos() / (double) Math.max(1, whole.toNanos()));
     }
 

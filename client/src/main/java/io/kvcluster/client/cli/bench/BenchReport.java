@@ -4,7 +4,7 @@ import io.kvcluster.client.bench.BenchPlan;
 import io.kvcluster.client.bench.BenchResult;
 import io.kvcluster.client.bench.Latencies;
 import io.kvcluster.client.bench.Pace;
-import io.kvcluster.client.bench.ServerFigures;
+import io.kvcluster.client.bench.ServerMetrics;
 import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.client.cli.common.Units;
 import java.io.PrintWriter;
@@ -20,15 +20,15 @@ final class BenchReport {
 
     static void print(List<BenchRun> runs, PrintWriter out) {
         if (runs.size() == 1) {
-            one(runs.getFirst(), out);
+            printRun(runs.getFirst(), out);
         } else {
             out.println(workload(runs.getFirst().plan()) + "\n");
             sweep(runs).print(out);
-            runs.stream().filter(BenchRun::fellBehind).forEach(run -> out.println("\n" + behind(run)));
+            runs.stream().filter(BenchRun::fellBehind).forEach(run -> out.println("\n" + backlogWarning(run)));
         }
     }
 
-    private static void one(BenchRun run, PrintWriter out) {
+    private static void printRun(BenchRun run, PrintWriter out) {
         BenchResult result = run.result();
         out.printf(
                 "%s op/s over %.0f s: %s, %s%n%n",
@@ -42,7 +42,7 @@ final class BenchReport {
             out.println("reads of missing keys: " + Units.count(result.reads().notFound()));
         }
         if (run.fellBehind()) {
-            out.println("\n" + behind(run));
+            out.println("\n" + backlogWarning(run));
         }
         out.printf("%nclient CPU %.1f µs/op%n", result.clientCpuMicrosPerOperation());
         servers(run, out);
@@ -53,9 +53,9 @@ final class BenchReport {
                 + " values";
     }
 
-    static String behind(BenchRun run) {
+    static String backlogWarning(BenchRun run) {
         return run.title() + ": the target rate was not sustained; "
-                + Units.count(run.result().behind().orElse(0))
+                + Units.count(run.result().backlog().orElse(0))
                 + " operations were overdue at the end. Latency grows with the length of such a run. Use a --rate below "
                 + Units.count(run.result().perSecond()) + " per second.";
     }
@@ -118,8 +118,8 @@ final class BenchReport {
     }
 
     private static void servers(BenchRun run, PrintWriter out) {
-        ServerFigures figures = run.figures();
-        if (!figures.wereAsked()) {
+        ServerMetrics figures = run.metrics();
+        if (!figures.isEnabled()) {
             return;
         }
         if (figures.isComplete()) {
@@ -131,7 +131,7 @@ final class BenchReport {
             out.println("servers     no total: a node restarted, or its metrics could not be read\n");
         }
         Table table = new Table("NODE", "+CPU SECONDS", "+MEMORY BEFORE", "+AFTER");
-        figures.used()
+        figures.usage()
                 .forEach(used -> table.row(
                         used.node(),
                         Units.count(used.cpuSeconds()),
@@ -153,7 +153,7 @@ final class BenchReport {
             hints.add("For an HTML report with plots, add --report bench.html"
                     + (result == null ? "; for JSON, add --result bench.json" : ""));
         }
-        if (!best.figures().wereAsked()) {
+        if (!best.metrics().isEnabled()) {
             hints.add("To measure server CPU time and memory, add --servers");
         }
         switch (best.plan().pace()) {

@@ -3,14 +3,14 @@ package io.kvcluster.client.cli.bench;
 import io.kvcluster.client.bench.BenchPlan;
 import io.kvcluster.client.bench.BenchResult;
 import io.kvcluster.client.bench.Pace;
-import io.kvcluster.client.bench.ServerFigures;
+import io.kvcluster.client.bench.ServerMetrics;
 import io.kvcluster.client.cli.common.Units;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 
 /** A plan and its results. */
-record BenchRun(BenchPlan plan, BenchResult result, ServerFigures figures) {
+record BenchRun(BenchPlan plan, BenchResult result, ServerMetrics metrics) {
 
     static String title(BenchPlan plan) {
         return plan.request().level().label() + ", " + plan.readPercent() + "% reads, " + pace(plan.pace());
@@ -37,19 +37,19 @@ record BenchRun(BenchPlan plan, BenchResult result, ServerFigures figures) {
 
     /** Returns the CPU time of all servers per operation, or empty if a server's metrics are incomplete. */
     OptionalDouble serverCpuMicros() {
-        if (!figures.isComplete()) {
+        if (!metrics.isComplete()) {
             return OptionalDouble.empty();
         }
-        double seconds = figures.used().stream()
-                .mapToDouble(ServerFigures.Used::cpuSeconds)
+        double seconds = metrics.usage().stream()
+                .mapToDouble(ServerMetrics.NodeUsage::cpuSeconds)
                 .sum();
         return OptionalDouble.of(seconds * 1e6 / Math.max(1, result.operations()));
     }
 
     OptionalDouble serverResidentBytes() {
-        return figures.isComplete()
-                ? OptionalDouble.of(figures.used().stream()
-                        .mapToDouble(ServerFigures.Used::residentAfter)
+        return metrics.isComplete()
+                ? OptionalDouble.of(metrics.usage().stream()
+                        .mapToDouble(ServerMetrics.NodeUsage::residentAfter)
                         .sum())
                 : OptionalDouble.empty();
     }
@@ -66,6 +66,6 @@ record BenchRun(BenchPlan plan, BenchResult result, ServerFigures figures) {
      */
     boolean fellBehind() {
         return plan.pace() instanceof Pace.Open open
-                && result.behind().orElse(0) > Math.max(100, open.perSecond() / 10);
+                && result.backlog().orElse(0) > Math.max(100, open.perSecond() / 10);
     }
 }

@@ -2,7 +2,7 @@ package io.kvcluster.client.cli.common;
 
 /** The exit codes of all commands. */
 public final class ExitCode {
-    public static final int DONE = 0;
+    public static final int OK = 0;
     public static final int FAILED = 1;
     public static final int USAGE = 2;
     /** A write may or may not have been applied. */

@@ -23,7 +23,7 @@ public final class Output {
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
             .build();
 
-    enum Form {
+    enum Format {
         TABLE,
         JSON,
         YAML
@@ -37,30 +37,30 @@ public final class Output {
             paramLabel = "FORM",
             defaultValue = "table",
             description = "Output format: table, json or yaml. Default: ${DEFAULT-VALUE}.")
-    private Form form;
+    private Format format;
 
     public static ObjectNode object() {
         return JSON.createObjectNode();
     }
 
-    public boolean isForPeople() {
-        return form == Form.TABLE;
+    public boolean isHumanReadable() {
+        return format == Format.TABLE;
     }
 
     /**
      * Prints a command's result in the selected format.
      *
-     * @param programs the result for JSON and YAML output
-     * @param people prints the result for table output
+     * @param json the result for JSON and YAML output
+     * @param printText prints the result for table output
      */
-    public void result(JsonNode programs, Consumer<PrintWriter> people) {
+    public void result(JsonNode json, Consumer<PrintWriter> printText) {
         PrintWriter out = out();
-        addVersionStrings(programs);
+        addVersionStrings(json);
         try {
-            switch (form) {
-                case TABLE -> people.accept(out);
-                case JSON -> out.println(JSON.writeValueAsString(programs));
-                case YAML -> out.print(YAML.writeValueAsString(programs));
+            switch (format) {
+                case TABLE -> printText.accept(out);
+                case JSON -> out.println(JSON.writeValueAsString(json));
+                case YAML -> out.print(YAML.writeValueAsString(json));
             }
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("failed to serialize the result", e);
@@ -80,7 +80,9 @@ public final class Output {
 
     /** Returns standard output for a raw value, or empty if it is a terminal or the format is JSON or YAML. */
     public Optional<OutputStream> bytes() {
-        return isForPeople() && spec.root().userObject() instanceof BinaryOutput main ? main.bytes() : Optional.empty();
+        return isHumanReadable() && spec.root().userObject() instanceof BinaryOutput main
+                ? main.bytes()
+                : Optional.empty();
     }
 
     /** Returns standard output as a byte stream, regardless of the output format. */
@@ -92,12 +94,12 @@ public final class Output {
 
     /** Prints a hint to standard error, unless the format is JSON or YAML. */
     public void hint(String text) {
-        if (isForPeople()) {
+        if (isHumanReadable()) {
             err().println(text);
         }
     }
 
-    public void complain(String text) {
+    public void error(String text) {
         err().println("kv: " + text);
     }
 

@@ -36,7 +36,7 @@ final class FieldDiff {
             object.properties().forEach(field -> collectField(field.getKey(), field.getValue(), schema, into));
         } else if (value instanceof ArrayNode list && granular(list, schema)) {
             elements(list, schema).forEach((element, item) -> {
-                FieldSet child = into.at(element);
+                FieldSet child = into.getOrCreate(element);
                 collect(item, schema.item(), child);
                 child.addSelf();
             });
@@ -46,7 +46,7 @@ final class FieldDiff {
     }
 
     private static void collectField(String name, JsonNode value, Schema schema, FieldSet into) {
-        FieldSet child = into.at("f:" + name);
+        FieldSet child = into.getOrCreate("f:" + name);
         collect(value, schema.field(name), child);
         boolean emptyMap = value.isObject() && value.isEmpty();
         if (value.isNull() || emptyMap || !schema.declares(name)) {
@@ -69,17 +69,17 @@ final class FieldDiff {
             for (String name : names(was, is)) {
                 String element = "f:" + name;
                 if (!was.has(name)) {
-                    collectAll(is.get(name), schema.field(name), added.at(element));
+                    collectAll(is.get(name), schema.field(name), added.getOrCreate(element));
                 } else if (!is.has(name)) {
-                    collectAll(was.get(name), schema.field(name), removed.at(element));
+                    collectAll(was.get(name), schema.field(name), removed.getOrCreate(element));
                 } else {
                     compare(
                             was.get(name),
                             is.get(name),
                             schema.field(name),
-                            added.at(element),
-                            modified.at(element),
-                            removed.at(element));
+                            added.getOrCreate(element),
+                            modified.getOrCreate(element),
+                            removed.getOrCreate(element));
                 }
             }
         } else if (old instanceof ArrayNode was && next instanceof ArrayNode is && granular(is, schema)) {
@@ -102,11 +102,17 @@ final class FieldDiff {
             JsonNode before = was.get(element);
             JsonNode after = is.get(element);
             if (before == null && after != null) {
-                collectAll(after, schema.item(), added.at(element));
+                collectAll(after, schema.item(), added.getOrCreate(element));
             } else if (after == null && before != null) {
-                collectAll(before, schema.item(), removed.at(element));
+                collectAll(before, schema.item(), removed.getOrCreate(element));
             } else if (before != null && after != null) {
-                compare(before, after, schema.item(), added.at(element), modified.at(element), removed.at(element));
+                compare(
+                        before,
+                        after,
+                        schema.item(),
+                        added.getOrCreate(element),
+                        modified.getOrCreate(element),
+                        removed.getOrCreate(element));
             }
         }
     }
@@ -116,10 +122,11 @@ final class FieldDiff {
         into.addSelf();
         if (value instanceof ObjectNode object && granular(object, schema)) {
             object.properties()
-                    .forEach(field ->
-                            collectAll(field.getValue(), schema.field(field.getKey()), into.at("f:" + field.getKey())));
+                    .forEach(field -> collectAll(
+                            field.getValue(), schema.field(field.getKey()), into.getOrCreate("f:" + field.getKey())));
         } else if (value instanceof ArrayNode list && granular(list, schema)) {
-            elements(list, schema).forEach((element, item) -> collectAll(item, schema.item(), into.at(element)));
+            elements(list, schema)
+                    .forEach((element, item) -> collectAll(item, schema.item(), into.getOrCreate(element)));
         }
     }
 

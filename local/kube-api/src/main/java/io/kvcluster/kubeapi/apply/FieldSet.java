@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class FieldSet {
-    private static final FieldSet NOTHING = new FieldSet();
+    private static final FieldSet EMPTY = new FieldSet();
 
     private final TreeMap<String, FieldSet> children = new TreeMap<>();
     private boolean member;
@@ -55,13 +55,13 @@ final class FieldSet {
     }
 
     /** Returns the subtree under an element, creating it if absent. */
-    FieldSet at(String element) {
+    FieldSet getOrCreate(String element) {
         return children.computeIfAbsent(element, e -> new FieldSet());
     }
 
     /** Returns the subtree under an element, or an empty set if absent. */
-    FieldSet below(String element) {
-        return children.getOrDefault(element, NOTHING);
+    FieldSet subtree(String element) {
+        return children.getOrDefault(element, EMPTY);
     }
 
     Map<String, FieldSet> children() {
@@ -81,14 +81,14 @@ final class FieldSet {
 
     void addAll(FieldSet other) {
         member |= other.member;
-        other.children.forEach((element, child) -> at(element).addAll(child));
+        other.children.forEach((element, child) -> getOrCreate(element).addAll(child));
     }
 
     FieldSet minus(FieldSet other) {
         FieldSet result = new FieldSet();
         result.member = member && !other.member;
         children.forEach((element, child) -> {
-            FieldSet rest = child.minus(other.below(element));
+            FieldSet rest = child.minus(other.subtree(element));
             if (!rest.isEmpty()) {
                 result.children.put(element, rest);
             }
@@ -96,11 +96,11 @@ final class FieldSet {
         return result;
     }
 
-    FieldSet and(FieldSet other) {
+    FieldSet intersect(FieldSet other) {
         FieldSet result = new FieldSet();
         result.member = member && other.member;
         children.forEach((element, child) -> {
-            FieldSet both = child.and(other.below(element));
+            FieldSet both = child.intersect(other.subtree(element));
             if (!both.isEmpty()) {
                 result.children.put(element, both);
             }
@@ -140,7 +140,7 @@ final class FieldSet {
         FieldSet result = new FieldSet();
         FieldSet child = children.get(element);
         if (child != null) {
-            result.at(element).addAll(child);
+            result.getOrCreate(element).addAll(child);
         }
         return result;
     }
@@ -161,13 +161,13 @@ final class FieldSet {
     private void collect(String prefix, List<String> paths) {
         children.forEach((element, child) -> {
             if (child.member) {
-                paths.add(prefix + shown(element));
+                paths.add(prefix + formatElement(element));
             }
         });
-        children.forEach((element, child) -> child.collect(prefix + shown(element), paths));
+        children.forEach((element, child) -> child.collect(prefix + formatElement(element), paths));
     }
 
-    private static String shown(String element) {
+    private static String formatElement(String element) {
         String rest = element.substring(2);
         return switch (element.charAt(0)) {
             case 'f' -> "." + rest;

@@ -41,9 +41,10 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
      */
     public ObjectNode apply(ObjectNode live, ObjectNode config, boolean force) {
         Schema schema = kind.schema();
-        Managers managers = Managers.of(live);
-        Managers.Manager me = new Managers.Manager(manager, Managers.Manager.APPLY, subresource, kind.apiVersion());
-        FieldSet applied = owned(FieldDiff.of(config, schema));
+        ManagedFields managers = ManagedFields.of(live);
+        ManagedFields.Manager me =
+                new ManagedFields.Manager(manager, ManagedFields.Manager.APPLY, subresource, kind.apiVersion());
+        FieldSet applied = filterOwnable(FieldDiff.of(config, schema));
         ObjectNode result = (ObjectNode) merge(live, config, schema);
         FieldSet dropped = managers.fields(me).minus(applied);
         prune(result, dropped, managers.fieldsOfOthers(me).union(applied), schema);
@@ -55,22 +56,25 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
 
     /** Transfers ownership of all changed fields to this manager. */
     public void recordUpdate(ObjectNode before, ObjectNode after) {
-        Managers managers = Managers.of(before);
-        Managers.Manager me = new Managers.Manager(manager, Managers.Manager.UPDATE, subresource, kind.apiVersion());
+        ManagedFields managers = ManagedFields.of(before);
+        ManagedFields.Manager me =
+                new ManagedFields.Manager(manager, ManagedFields.Manager.UPDATE, subresource, kind.apiVersion());
         FieldDiff.Difference difference = FieldDiff.between(before, after, kind.schema());
         transfer(managers, me, difference, true);
-        FieldSet mine = managers.fields(me).union(owned(difference.written())).minus(difference.removed());
+        FieldSet mine =
+                managers.fields(me).union(filterOwnable(difference.written())).minus(difference.removed());
         managers.set(me, mine, time);
         managers.writeTo(after);
     }
 
-    private void transfer(Managers managers, Managers.Manager me, FieldDiff.Difference difference, boolean force) {
+    private void transfer(
+            ManagedFields managers, ManagedFields.Manager me, FieldDiff.Difference difference, boolean force) {
         FieldSet written = difference.written();
         if (!force) {
             List<ApiError.FieldConflict> conflicts = new ArrayList<>();
             managers.forOthers(
                     me,
-                    (other, fields) -> fields.and(written)
+                    (other, fields) -> fields.intersect(written)
                             .paths()
                             .forEach(path -> conflicts.add(new ApiError.FieldConflict(describe(other), path))));
             if (!conflicts.isEmpty()) {
@@ -85,14 +89,14 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
         });
     }
 
-    private static String describe(Managers.Manager other) {
+    private static String describe(ManagedFields.Manager other) {
         return "conflict with \"" + other.name() + "\""
                 + (other.subresource().isEmpty() ? "" : " with subresource \"" + other.subresource() + "\"")
                 + (other.isApply() ? "" : " using " + other.apiVersion());
     }
 
     /** Excludes fields that are never owned and fields that this request cannot write. */
-    private FieldSet owned(FieldSet fields) {
+    private FieldSet filterOwnable(FieldSet fields) {
         FieldSet set = fields.without("f:apiVersion").without("f:kind").withoutMember("f:metadata");
         for (String name : UNOWNED_METADATA) {
             set = set.without("f:metadata", "f:" + name);
@@ -139,10 +143,10 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
                 String name = element.substring(2);
                 JsonNode child = object.get(name);
                 if (child != null
-                        && gone(
+                        && pruneChild(
                                 child,
                                 below,
-                                keep.below(element),
+                                keep.subtree(element),
                                 schema.field(name),
                                 schema.declares(name) && !name.equals("metadata"))) {
                     object.remove(name);
@@ -152,7 +156,7 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
             Map<String, JsonNode> items = FieldDiff.elements(list, schema);
             drop.children().forEach((element, below) -> {
                 JsonNode item = items.get(element);
-                if (item != null && gone(item, below, keep.below(element), schema.item(), false)) {
+                if (item != null && pruneChild(item, below, keep.subtree(element), schema.item(), false)) {
                     items.remove(element);
                 }
             });
@@ -165,7 +169,7 @@ public record Ownership(ResourceKind kind, String manager, String subresource, S
      * Prunes a child and returns whether to remove it. A struct field with no remaining owner is removed entirely,
      * including defaults.
      */
-    private static boolean gone(JsonNode child, FieldSet drop, FieldSet keep, Schema schema, boolean named) {
+    private static boolean pruneChild(JsonNode child, FieldSet drop, FieldSet keep, Schema schema, boolean named) {
         if ((drop.isMember() || named) && keep.isEmpty()) {
             return true;
         }

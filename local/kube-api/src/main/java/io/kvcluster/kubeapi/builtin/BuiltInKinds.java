@@ -26,7 +26,7 @@ import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvcluster.kubeapi.json.Json;
-import io.kvcluster.kubeapi.kind.NameForm;
+import io.kvcluster.kubeapi.kind.NameFormat;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.table.Column;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class BuiltInKinds {
     public static final ResourceKind NAMESPACE = TABLE.cluster("", "v1", Namespace.class, "namespaces")
             .shortNames("ns")
             .status()
-            .names(NameForm.LABEL)
+            .names(NameFormat.LABEL)
             .selectable("status.phase")
             .columns(Column.NAME, Column.field("Status", "status", "phase"), Column.AGE)
             .strategy(new NamespaceStrategy())
@@ -80,7 +80,7 @@ public final class BuiltInKinds {
             .shortNames("svc")
             .category("all")
             .status()
-            .names(NameForm.DNS_LABEL)
+            .names(NameFormat.DNS_LABEL)
             .columns(Columns.services())
             .strategy(new ServiceStrategy())
             .list("ServiceSpec.ports", "port", "protocol")
@@ -131,7 +131,7 @@ public final class BuiltInKinds {
             .shortNames("pvc")
             .status()
             .columns(Columns.claims())
-            .strategy(new ClaimStrategy())
+            .strategy(new PvcStrategy())
             .list("PersistentVolumeClaimStatus.conditions", "type")
             .defaultValue("PersistentVolumeClaimSpec.volumeMode", "\"Filesystem\"")
             .add();
@@ -203,7 +203,7 @@ public final class BuiltInKinds {
             .status()
             .generation()
             .columns(Column.NAME, Column.field("Created At", "metadata", "creationTimestamp"))
-            .strategy(new DefinitionStrategy())
+            .strategy(new CrdStrategy())
             .list("CustomResourceDefinitionStatus.conditions", "type")
             .add();
 
@@ -240,22 +240,22 @@ public final class BuiltInKinds {
             .add();
 
     public static final ResourceKind ROLE = TABLE.namespaced("rbac.authorization.k8s.io", "v1", Role.class, "roles")
-            .names(NameForm.PATH_SEGMENT)
+            .names(NameFormat.PATH_SEGMENT)
             .add();
 
     public static final ResourceKind ROLE_BINDING = TABLE.namespaced(
                     "rbac.authorization.k8s.io", "v1", RoleBinding.class, "rolebindings")
-            .names(NameForm.PATH_SEGMENT)
+            .names(NameFormat.PATH_SEGMENT)
             .add();
 
     public static final ResourceKind CLUSTER_ROLE = TABLE.cluster(
                     "rbac.authorization.k8s.io", "v1", ClusterRole.class, "clusterroles")
-            .names(NameForm.PATH_SEGMENT)
+            .names(NameFormat.PATH_SEGMENT)
             .add();
 
     public static final ResourceKind CLUSTER_ROLE_BINDING = TABLE.cluster(
                     "rbac.authorization.k8s.io", "v1", ClusterRoleBinding.class, "clusterrolebindings")
-            .names(NameForm.PATH_SEGMENT)
+            .names(NameFormat.PATH_SEGMENT)
             .add();
 
     public static final ResourceKind STORAGE_CLASS = TABLE.cluster(

@@ -1,7 +1,7 @@
 package io.kvcluster.kubeapi.builtin;
 
 import io.kvcluster.kubeapi.kind.KindStrategy;
-import io.kvcluster.kubeapi.kind.NameForm;
+import io.kvcluster.kubeapi.kind.NameFormat;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.schema.ModelSchemas;
 import io.kvcluster.kubeapi.schema.ModelTraits;
@@ -50,7 +50,7 @@ final class KindTable {
         private List<String> categories = List.of();
         private boolean hasStatus;
         private ResourceKind.@Nullable ScalePaths scale;
-        private NameForm nameForm = NameForm.SUBDOMAIN;
+        private NameFormat nameForm = NameFormat.SUBDOMAIN;
         private boolean countsGenerations;
         private Set<String> selectableFields = Set.of();
         private List<Column> columns = List.of(Column.NAME, Column.AGE);
@@ -92,7 +92,7 @@ final class KindTable {
             return this;
         }
 
-        Entry names(NameForm form) {
+        Entry names(NameFormat form) {
             nameForm = form;
             return this;
         }
@@ -112,8 +112,8 @@ final class KindTable {
             return this;
         }
 
-        Entry strategy(KindStrategy beyondTheSchema) {
-            strategy = beyondTheSchema;
+        Entry strategy(KindStrategy kindStrategy) {
+            strategy = kindStrategy;
             return this;
         }
 
@@ -151,27 +151,27 @@ final class KindTable {
                     hasStatus,
                     scale,
                     new ResourceKind.Behaviour(nameForm, countsGenerations, selectableFields, columns, strategy),
-                    new Once(() -> schemas.of(model)));
+                    new LazySchema(() -> schemas.of(model)));
             kinds.add(made);
             return made;
         }
     }
 
     /** Builds the schema on first use, because models are large and most runs use few kinds. */
-    private static final class Once implements Supplier<Schema> {
+    private static final class LazySchema implements Supplier<Schema> {
         private final Supplier<Schema> source;
-        private volatile @Nullable Schema made;
+        private volatile @Nullable Schema cached;
 
-        Once(Supplier<Schema> source) {
+        LazySchema(Supplier<Schema> source) {
             this.source = source;
         }
 
         @Override
         public Schema get() {
-            Schema schema = made;
+            Schema schema = cached;
             if (schema == null) {
                 schema = source.get();
-                made = schema;
+                cached = schema;
             }
             return schema;
         }

@@ -21,7 +21,7 @@ final class NamespaceStrategy implements KindStrategy {
     }
 
     @Override
-    public boolean isHeld(ObjectNode namespace) {
+    public boolean isDeletionBlocked(ObjectNode namespace) {
         return !Json.at(namespace, "spec", "finalizers").isEmpty();
     }
 }

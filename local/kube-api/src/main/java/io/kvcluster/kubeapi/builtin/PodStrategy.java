@@ -15,7 +15,7 @@ final class PodStrategy implements KindStrategy {
     @Override
     public void prepare(ObjectNode object, @Nullable ObjectNode old, Transaction tx) {
         ObjectNode spec = Json.child(object, "spec");
-        PodTemplates.complete(spec);
+        PodTemplates.applyDefaults(spec);
         if (old == null) {
             if (!spec.has("serviceAccountName")) {
                 spec.put("serviceAccountName", "default").put("serviceAccount", "default");
@@ -47,7 +47,7 @@ final class PodStrategy implements KindStrategy {
     @Override
     public List<FieldError> validate(ObjectNode object, @Nullable ObjectNode old) {
         List<FieldError> errors = PodTemplates.check(object.path("spec"), "spec");
-        if (old != null && !frozen(object).equals(frozen(old))) {
+        if (old != null && !immutableFields(object).equals(immutableFields(old))) {
             errors.add(FieldError.forbidden(
                     "spec",
                     "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*]"
@@ -70,7 +70,7 @@ final class PodStrategy implements KindStrategy {
         return Math.max(0, requested.orElse(own));
     }
 
-    private static ObjectNode frozen(ObjectNode pod) {
+    private static ObjectNode immutableFields(ObjectNode pod) {
         ObjectNode spec = Json.child(pod.deepCopy(), "spec");
         spec.remove(List.of("nodeName", "tolerations", "activeDeadlineSeconds"));
         spec.path("containers").forEach(c -> ((ObjectNode) c).remove("image"));

@@ -14,7 +14,7 @@ final class PodTemplates {
     private PodTemplates() {}
 
     /** Sets defaults that depend on other fields. */
-    static void complete(ObjectNode podSpec) {
+    static void applyDefaults(ObjectNode podSpec) {
         for (JsonNode container : podSpec.path("containers")) {
             completeContainer((ObjectNode) container);
         }

@@ -29,7 +29,7 @@ final class StatefulSetStrategy implements KindStrategy {
     public void prepare(ObjectNode object, @Nullable ObjectNode old, Transaction tx) {
         ObjectNode spec = Json.child(object, "spec");
         if (spec.path("template").path("spec") instanceof ObjectNode podSpec) {
-            PodTemplates.complete(podSpec);
+            PodTemplates.applyDefaults(podSpec);
         }
         ObjectNode strategy = Json.child(spec, "updateStrategy");
         if (Json.text(strategy, "type").equals("RollingUpdate")) {
@@ -64,7 +64,7 @@ final class StatefulSetStrategy implements KindStrategy {
                     "`selector` does not match template `labels`"));
         }
         errors.addAll(PodTemplates.check(withClaims(spec), "spec.template.spec"));
-        if (old != null && !frozen(object).equals(frozen(old))) {
+        if (old != null && !immutableFields(object).equals(immutableFields(old))) {
             errors.add(FieldError.forbidden(
                     "spec",
                     "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template',"
@@ -86,7 +86,7 @@ final class StatefulSetStrategy implements KindStrategy {
         return podSpec;
     }
 
-    private static ObjectNode frozen(ObjectNode set) {
+    private static ObjectNode immutableFields(ObjectNode set) {
         ObjectNode spec = Json.child(set.deepCopy(), "spec");
         spec.remove(MUTABLE);
         return spec;

@@ -38,7 +38,7 @@ final class CelPrograms {
     private static final CelCompiler CONDITIONS = compiler(SimpleType.BOOL);
     private static final CelCompiler TEXTS = compiler(SimpleType.STRING);
 
-    private static final Map<String, CelRuntime.Program> KNOWN = new ConcurrentHashMap<>();
+    private static final Map<String, CelRuntime.Program> CACHE = new ConcurrentHashMap<>();
 
     private CelPrograms() {}
 
@@ -63,22 +63,22 @@ final class CelPrograms {
         CONDITIONS.compile(expression).getAst();
     }
 
-    static boolean holds(String expression, Map<String, ?> variables) throws CelFailure {
+    static boolean evaluateCondition(String expression, Map<String, ?> variables) throws CelFailure {
         return Boolean.TRUE.equals(evaluate("c:", CONDITIONS, expression, variables));
     }
 
-    static String text(String expression, Map<String, ?> variables) throws CelFailure {
+    static String evaluateString(String expression, Map<String, ?> variables) throws CelFailure {
         return String.valueOf(evaluate("t:", TEXTS, expression, variables));
     }
 
     private static Object evaluate(String prefix, CelCompiler compiler, String expression, Map<String, ?> variables)
             throws CelFailure {
         try {
-            CelRuntime.Program program = KNOWN.get(prefix + expression);
+            CelRuntime.Program program = CACHE.get(prefix + expression);
             if (program == null) {
                 CelAbstractSyntaxTree ast = compiler.compile(expression).getAst();
                 program = RUNTIME.createProgram(ast);
-                KNOWN.put(prefix + expression, program);
+                CACHE.put(prefix + expression, program);
             }
             return program.eval(variables);
         } catch (CelValidationException | CelEvaluationException | RuntimeException e) {

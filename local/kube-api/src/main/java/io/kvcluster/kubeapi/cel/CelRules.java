@@ -20,11 +20,11 @@ public final class CelRules {
     private CelRules() {}
 
     /** Whether the schema has any rule, at any depth. */
-    public static boolean any(Schema schema) {
+    public static boolean hasRules(Schema schema) {
         return !schema.rules().isEmpty()
-                || schema.properties().values().stream().anyMatch(CelRules::any)
-                || schema.additional() != null && any(schema.additional())
-                || schema.items() != null && any(schema.items());
+                || schema.properties().values().stream().anyMatch(CelRules::hasRules)
+                || schema.additional() != null && hasRules(schema.additional())
+                || schema.items() != null && hasRules(schema.items());
     }
 
     /**
@@ -126,15 +126,16 @@ public final class CelRules {
         String field = path + rule.fieldPath();
         String shown = "\"" + type + "\"";
         try {
-            if (!CelPrograms.holds(rule.rule(), variables)) {
-                errors.add(broken(rule.reason(), field.isEmpty() ? "<nil>" : field, shown, message(rule, variables)));
+            if (!CelPrograms.evaluateCondition(rule.rule(), variables)) {
+                errors.add(
+                        violation(rule.reason(), field.isEmpty() ? "<nil>" : field, shown, message(rule, variables)));
             }
         } catch (CelPrograms.CelFailure e) {
             errors.add(FieldError.invalid(field, shown, e.getMessage() + " evaluating rule: " + ruleName(rule)));
         }
     }
 
-    private static FieldError broken(String reason, String field, String shown, String message) {
+    private static FieldError violation(String reason, String field, String shown, String message) {
         return switch (reason) {
             case "FieldValueForbidden" -> FieldError.forbidden(field, message);
             case "FieldValueRequired" -> FieldError.required(field, message);
@@ -146,7 +147,7 @@ public final class CelRules {
     private static String message(Schema.Rule rule, Map<String, Object> variables) {
         if (!rule.messageExpression().isEmpty()) {
             try {
-                return CelPrograms.text(rule.messageExpression(), variables);
+                return CelPrograms.evaluateString(rule.messageExpression(), variables);
             } catch (CelPrograms.CelFailure e) {
                 return ruleName(rule);
             }

@@ -30,7 +30,7 @@ final class KubernetesFunctions {
     KubernetesFunctions() {
         quantities();
         lists();
-        texts();
+        regexFunctions();
     }
 
     List<CelFunctionDecl> declarations() {
@@ -119,7 +119,7 @@ final class KubernetesFunctions {
                 (long) new ArrayList<Object>(list).lastIndexOf(item)));
     }
 
-    private void texts() {
+    private void regexFunctions() {
         declare(
                 "find",
                 CelOverloadDecl.newMemberOverload(
@@ -162,18 +162,18 @@ final class KubernetesFunctions {
     }
 
     private static Object sum(Collection<?> list) {
-        long whole = 0;
-        double broken = 0;
-        boolean isBroken = false;
+        long longSum = 0;
+        double doubleSum = 0;
+        boolean hasDouble = false;
         for (Object item : list) {
             if (item instanceof Long number) {
-                whole = Math.addExact(whole, number);
+                longSum = Math.addExact(longSum, number);
             } else {
-                broken += ((Number) item).doubleValue();
-                isBroken = true;
+                doubleSum += ((Number) item).doubleValue();
+                hasDouble = true;
             }
         }
-        return isBroken ? (Object) (broken + whole) : (Object) whole;
+        return hasDouble ? (Object) (doubleSum + longSum) : (Object) longSum;
     }
 
     private static Object extreme(Collection<?> list, int sign) {

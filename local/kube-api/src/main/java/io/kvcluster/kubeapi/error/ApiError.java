@@ -11,7 +11,7 @@ public final class ApiError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** Identifies the object of a request in the message and details of a Status. */
-    public record About(String group, String resource, String kind, String name) {
+    public record Subject(String group, String resource, String kind, String name) {
         String groupResource() {
             return group.isEmpty() ? resource : resource + "." + group;
         }
@@ -54,37 +54,38 @@ public final class ApiError extends RuntimeException {
         return status;
     }
 
-    public static ApiError notFound(About about) {
+    public static ApiError notFound(Subject subject) {
         return new ApiError(
                 404,
                 "NotFound",
-                about.groupResource() + " \"" + about.name() + "\" not found",
-                named(about, about.resource()));
+                subject.groupResource() + " \"" + subject.name() + "\" not found",
+                named(subject, subject.resource()));
     }
 
     public static ApiError noSuchPath() {
         return new ApiError(404, "NotFound", "the server could not find the requested resource", Json.object());
     }
 
-    public static ApiError alreadyExists(About about) {
+    public static ApiError alreadyExists(Subject subject) {
         return new ApiError(
                 409,
                 "AlreadyExists",
-                about.groupResource() + " \"" + about.name() + "\" already exists",
-                named(about, about.resource()));
+                subject.groupResource() + " \"" + subject.name() + "\" already exists",
+                named(subject, subject.resource()));
     }
 
-    public static ApiError conflict(About about, String why) {
+    public static ApiError conflict(Subject subject, String detail) {
         return new ApiError(
                 409,
                 "Conflict",
-                "Operation cannot be fulfilled on " + about.groupResource() + " \"" + about.name() + "\": " + why,
-                named(about, about.resource()));
+                "Operation cannot be fulfilled on " + subject.groupResource() + " \"" + subject.name() + "\": "
+                        + detail,
+                named(subject, subject.resource()));
     }
 
-    public static ApiError stale(About about) {
+    public static ApiError stale(Subject subject) {
         return conflict(
-                about, "the object has been modified; please apply your changes to the latest version and try again");
+                subject, "the object has been modified; please apply your changes to the latest version and try again");
     }
 
     /**
@@ -121,8 +122,8 @@ public final class ApiError extends RuntimeException {
                 .collect(Collectors.joining("\n"));
     }
 
-    public static ApiError invalid(About about, List<FieldError> errors) {
-        ObjectNode details = named(about, about.kind());
+    public static ApiError invalid(Subject subject, List<FieldError> errors) {
+        ObjectNode details = named(subject, subject.kind());
         var causes = details.putArray("causes");
         for (FieldError error : errors) {
             causes.addObject()
@@ -133,34 +134,34 @@ public final class ApiError extends RuntimeException {
         String all = errors.stream().map(FieldError::toString).distinct().collect(Collectors.joining(", "));
         String list = errors.size() == 1 ? all : "[" + all + "]";
         return new ApiError(
-                422, "Invalid", about.groupKind() + " \"" + about.name() + "\" is invalid: " + list, details);
+                422, "Invalid", subject.groupKind() + " \"" + subject.name() + "\" is invalid: " + list, details);
     }
 
     /** A patch cannot be applied to the object. */
-    public static ApiError unprocessable(About about, String why) {
+    public static ApiError unprocessable(Subject subject, String detail) {
         return new ApiError(
                 422,
                 "Invalid",
-                "the server rejected our request due to an error in our request: " + why,
-                named(about, about.kind()));
+                "the server rejected our request due to an error in our request: " + detail,
+                named(subject, subject.kind()));
     }
 
     public static ApiError badRequest(String message) {
         return new ApiError(400, "BadRequest", message, Json.object());
     }
 
-    public static ApiError forbidden(About about, String why) {
+    public static ApiError forbidden(Subject subject, String detail) {
         return new ApiError(
                 403,
                 "Forbidden",
-                about.groupResource() + " \"" + about.name() + "\" is forbidden: " + why,
-                named(about, about.resource()));
+                subject.groupResource() + " \"" + subject.name() + "\" is forbidden: " + detail,
+                named(subject, subject.resource()));
     }
 
     /** A create request in a terminating namespace. */
-    public static ApiError terminating(About about, String namespace) {
+    public static ApiError terminating(Subject subject, String namespace) {
         ApiError error = forbidden(
-                about, "unable to create new content in namespace " + namespace + " because it is being terminated");
+                subject, "unable to create new content in namespace " + namespace + " because it is being terminated");
         error.details
                 .putArray("causes")
                 .addObject()
@@ -171,7 +172,7 @@ public final class ApiError extends RuntimeException {
     }
 
     /** A server-side apply contains fields that are not in the schema. kube-apiserver also responds with 500. */
-    public static ApiError undeclared(String object, List<String> fields) {
+    public static ApiError undeclaredFields(String object, List<String> fields) {
         String each = fields.stream()
                 .map(field -> "." + field + ": field not declared in schema")
                 .collect(Collectors.joining("\n  "));
@@ -183,8 +184,8 @@ public final class ApiError extends RuntimeException {
                 Json.object());
     }
 
-    public static ApiError refused(String why) {
-        return new ApiError(403, "Forbidden", why, Json.object());
+    public static ApiError forbiddenRequest(String detail) {
+        return new ApiError(403, "Forbidden", detail, Json.object());
     }
 
     /**
@@ -192,9 +193,9 @@ public final class ApiError extends RuntimeException {
      *
      * @param seconds retry delay; 0 omits the hint
      */
-    public static ApiError overBudget(String why, int seconds) {
+    public static ApiError disruptionBudgetViolation(String detail, int seconds) {
         ObjectNode details = Json.object();
-        details.putArray("causes").addObject().put("reason", "DisruptionBudget").put("message", why);
+        details.putArray("causes").addObject().put("reason", "DisruptionBudget").put("message", detail);
         if (seconds > 0) {
             details.put("retryAfterSeconds", seconds);
         }
@@ -202,7 +203,7 @@ public final class ApiError extends RuntimeException {
                 429, "TooManyRequests", "Cannot evict pod as it would violate the pod's disruption budget.", details);
     }
 
-    public static ApiError severalBudgets() {
+    public static ApiError multipleDisruptionBudgets() {
         return new ApiError(
                 500,
                 "",
@@ -254,20 +255,20 @@ public final class ApiError extends RuntimeException {
      * @param status the Status from the webhook, which may be missing or incomplete
      */
     public static ApiError denied(String webhook, JsonNode status) {
-        String why =
+        String detail =
                 Json.text(status, "message").isEmpty() ? Json.text(status, "reason") : Json.text(status, "message");
         return new ApiError(
                 Math.max(400, status.path("code").asInt(0)),
                 Json.text(status, "reason"),
                 "admission webhook \"" + webhook + "\" denied the request"
-                        + (why.isEmpty() ? " without explanation" : ": " + why),
+                        + (detail.isEmpty() ? " without explanation" : ": " + detail),
                 status.path("details") instanceof ObjectNode details ? details : Json.object());
     }
 
-    private static ObjectNode named(About about, String kind) {
-        ObjectNode details = Json.object().put("name", about.name());
-        if (!about.group().isEmpty()) {
-            details.put("group", about.group());
+    private static ObjectNode named(Subject subject, String kind) {
+        ObjectNode details = Json.object().put("name", subject.name());
+        if (!subject.group().isEmpty()) {
+            details.put("group", subject.group());
         }
         return details.put("kind", kind);
     }

@@ -35,12 +35,12 @@ public record FieldError(Kind kind, String field, String message) {
         return new FieldError(Kind.REQUIRED, field, "Required value");
     }
 
-    public static FieldError required(String field, String why) {
-        return new FieldError(Kind.REQUIRED, field, "Required value: " + why);
+    public static FieldError required(String field, String detail) {
+        return new FieldError(Kind.REQUIRED, field, "Required value: " + detail);
     }
 
-    public static FieldError invalid(String field, String value, String why) {
-        return new FieldError(Kind.INVALID, field, "Invalid value: " + value + ": " + why);
+    public static FieldError invalid(String field, String value, String detail) {
+        return new FieldError(Kind.INVALID, field, "Invalid value: " + value + ": " + detail);
     }
 
     public static FieldError type(String field, String actual, String expected) {
@@ -55,8 +55,8 @@ public record FieldError(Kind kind, String field, String message) {
         return new FieldError(Kind.DUPLICATE, field, "Duplicate value: " + value);
     }
 
-    public static FieldError forbidden(String field, String why) {
-        return new FieldError(Kind.FORBIDDEN, field, "Forbidden: " + why);
+    public static FieldError forbidden(String field, String detail) {
+        return new FieldError(Kind.FORBIDDEN, field, "Forbidden: " + detail);
     }
 
     public static FieldError tooLong(String field, long bytes) {

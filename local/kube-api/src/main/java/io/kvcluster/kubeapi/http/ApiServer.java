@@ -38,14 +38,15 @@ public final class ApiServer implements AutoCloseable {
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("api-", 0).factory());
     private final Resources resources;
-    private final ResourceCalls calls;
-    private final Audit audit;
+    private final ResourceHandler resourceHandler;
+    private final RequestAuditor audit;
     private volatile boolean stopping;
 
-    private ApiServer(Resources resources, PodLogs logs, Clock clock, int port, Audit audit) throws IOException {
+    private ApiServer(Resources resources, PodLogs logs, Clock clock, int port, RequestAuditor audit)
+            throws IOException {
         this.resources = resources;
         this.audit = audit;
-        this.calls = new ResourceCalls(resources, logs, clock, () -> stopping);
+        this.resourceHandler = new ResourceHandler(resources, logs, clock, () -> stopping);
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port), BACKLOG);
         server.setExecutor(threads);
         server.createContext("/", this::handle);
@@ -59,11 +60,11 @@ public final class ApiServer implements AutoCloseable {
      * @throws IOException if the port is in use
      */
     public static ApiServer start(Resources resources, PodLogs logs, Clock clock, int port) throws IOException {
-        return start(resources, logs, clock, port, Audit.NONE);
+        return start(resources, logs, clock, port, RequestAuditor.NONE);
     }
 
     /** Starts a server that reports each request to {@code audit}. */
-    public static ApiServer start(Resources resources, PodLogs logs, Clock clock, int port, Audit audit)
+    public static ApiServer start(Resources resources, PodLogs logs, Clock clock, int port, RequestAuditor audit)
             throws IOException {
         return new ApiServer(resources, logs, clock, port, audit);
     }
@@ -77,91 +78,91 @@ public final class ApiServer implements AutoCloseable {
     }
 
     private void handle(HttpExchange exchange) {
-        Call call = new Call(exchange);
+        ApiExchange call = new ApiExchange(exchange);
         audit.received(call.method(), exchange.getRequestURI().getPath(), call.flag("watch"));
         try {
             checkCaller(call);
             if (call.header("Upgrade").equalsIgnoreCase("websocket")) {
                 // An empty 200 response makes clients that prefer WebSocket watches fall back to plain HTTP.
-                call.answer(200, "application/json", new byte[0]);
+                call.respond(200, "application/json", new byte[0]);
                 return;
             }
             route(call);
         } catch (ApiError e) {
-            refuse(call, e);
+            respondWithError(call, e);
         } catch (IOException e) {
             LOG.debug("client disconnected during {} {}: {}", call.method(), call.path(), e.getMessage());
         } catch (RuntimeException e) {
             LOG.error("unexpected error while handling {} {}", call.method(), call.path(), e);
-            refuse(call, ApiError.internal(String.valueOf(e)));
+            respondWithError(call, ApiError.internal(String.valueOf(e)));
         } finally {
             call.close();
         }
     }
 
-    private static void checkCaller(Call call) {
+    private static void checkCaller(ApiExchange call) {
         String host = call.header("Host").replaceFirst(":\\d+$", "");
         if (!HOSTS.contains(host)) {
-            throw ApiError.refused("the Host header must be localhost or 127.0.0.1, got \"" + host + "\"");
+            throw ApiError.forbiddenRequest("the Host header must be localhost or 127.0.0.1, got \"" + host + "\"");
         }
         String origin = call.header("Origin");
         if (!origin.isEmpty() && !origin.equals("http://" + call.header("Host"))) {
-            throw ApiError.refused("cross-origin requests from a browser are not allowed");
+            throw ApiError.forbiddenRequest("cross-origin requests from a browser are not allowed");
         }
     }
 
-    private static void refuse(Call call, ApiError error) {
+    private static void respondWithError(ApiExchange call, ApiError error) {
         try {
-            call.answer(error.code(), error.toStatus());
+            call.respond(error.code(), error.toStatus());
         } catch (IOException e) {
             LOG.debug("client disconnected before the error response was sent: {}", e.getMessage());
         }
     }
 
-    private void route(Call call) throws IOException {
+    private void route(ApiExchange call) throws IOException {
         List<String> path = call.path();
         Catalog catalog = resources.catalog();
         switch (path.isEmpty() ? "" : path.get(0)) {
-            case "version" -> call.answer(200, ApiDiscovery.version());
-            case "healthz", "livez", "readyz" -> call.answer(200, "text/plain", "ok".getBytes(StandardCharsets.UTF_8));
+            case "version" -> call.respond(200, ApiDiscovery.version());
+            case "healthz", "livez", "readyz" -> call.respond(200, "text/plain", "ok".getBytes(StandardCharsets.UTF_8));
             case "openapi" -> openApi(call, catalog, path);
-            case "api" -> core(call, catalog, path);
-            case "apis" -> named(call, catalog, path);
+            case "api" -> routeCoreGroup(call, catalog, path);
+            case "apis" -> routeNamedGroup(call, catalog, path);
             default -> throw ApiError.noSuchPath();
         }
     }
 
-    private static void openApi(Call call, Catalog catalog, List<String> path) throws IOException {
+    private static void openApi(ApiExchange call, Catalog catalog, List<String> path) throws IOException {
         if (path.size() < 2 || !path.get(1).equals("v3")) {
             throw ApiError.noSuchPath();
         }
         switch (path.size()) {
-            case 2 -> call.answer(200, OpenApi.index(catalog));
-            case 4 -> call.answer(200, OpenApi.document(catalog, "", path.get(3)));
-            case 5 -> call.answer(200, OpenApi.document(catalog, path.get(3), path.get(4)));
+            case 2 -> call.respond(200, OpenApi.index(catalog));
+            case 4 -> call.respond(200, OpenApi.document(catalog, "", path.get(3)));
+            case 5 -> call.respond(200, OpenApi.document(catalog, path.get(3), path.get(4)));
             default -> throw ApiError.noSuchPath();
         }
     }
 
-    private void core(Call call, Catalog catalog, List<String> path) throws IOException {
+    private void routeCoreGroup(ApiExchange call, Catalog catalog, List<String> path) throws IOException {
         if (path.size() == 1) {
-            call.answer(200, ApiDiscovery.core());
+            call.respond(200, ApiDiscovery.core());
         } else if (!path.get(1).equals("v1")) {
             throw ApiError.noSuchPath();
         } else if (path.size() == 2) {
-            call.answer(200, ApiDiscovery.resources(catalog, "", "v1"));
+            call.respond(200, ApiDiscovery.resources(catalog, "", "v1"));
         } else {
-            calls.answer(call, "", "v1", path.subList(2, path.size()));
+            resourceHandler.handle(call, "", "v1", path.subList(2, path.size()));
         }
     }
 
-    private void named(Call call, Catalog catalog, List<String> path) throws IOException {
+    private void routeNamedGroup(ApiExchange call, Catalog catalog, List<String> path) throws IOException {
         if (path.size() == 1) {
-            call.answer(200, ApiDiscovery.groups(catalog));
+            call.respond(200, ApiDiscovery.groups(catalog));
             return;
         }
-        if (call.method().equals("POST") && path.equals(OwnRights.PATH)) {
-            call.answer(201, OwnRights.of(call.object()));
+        if (call.method().equals("POST") && path.equals(SelfSubjectRules.PATH)) {
+            call.respond(201, SelfSubjectRules.of(call.object()));
             return;
         }
         String group = path.get(1);
@@ -169,13 +170,13 @@ public final class ApiServer implements AutoCloseable {
             throw ApiError.noSuchPath();
         }
         if (path.size() == 2) {
-            call.answer(200, ApiDiscovery.group(catalog, group));
+            call.respond(200, ApiDiscovery.group(catalog, group));
         } else if (!catalog.versions(group).contains(path.get(2))) {
             throw ApiError.noSuchPath();
         } else if (path.size() == 3) {
-            call.answer(200, ApiDiscovery.resources(catalog, group, path.get(2)));
+            call.respond(200, ApiDiscovery.resources(catalog, group, path.get(2)));
         } else {
-            calls.answer(call, group, path.get(2), path.subList(3, path.size()));
+            resourceHandler.handle(call, group, path.get(2), path.subList(3, path.size()));
         }
     }
 

@@ -15,16 +15,16 @@ import java.util.function.BooleanSupplier;
 
 /** Streams a pod's log for {@code kubectl logs}, including new lines if {@code follow} is set. */
 final class LogStream {
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final int MAX_LINE_BYTES = 1 << 20;
 
-    private final Call call;
+    private final ApiExchange call;
     private final Path file;
     private final Instant since;
     private final boolean timestamps;
     private long bytesLeft;
 
-    LogStream(Call call, Path file, Instant now) {
+    LogStream(ApiExchange call, Path file, Instant now) {
         this.call = call;
         this.file = file;
         long seconds = number("sinceSeconds", -1);
@@ -34,24 +34,24 @@ final class LogStream {
         this.bytesLeft = number("limitBytes", Long.MAX_VALUE);
     }
 
-    private long number(String name, long missing) {
+    private long number(String name, long defaultValue) {
         String text = call.parameter(name);
         try {
-            return text.isEmpty() ? missing : Long.parseLong(text);
+            return text.isEmpty() ? defaultValue : Long.parseLong(text);
         } catch (NumberFormatException e) {
             throw ApiError.badRequest(name + ": Invalid value: \"" + text + "\": must be a number");
         }
     }
 
     /** Writes the log. With {@code follow}, continues until the condition becomes true or the client disconnects. */
-    void run(BooleanSupplier over) throws IOException {
+    void run(BooleanSupplier shouldStop) throws IOException {
         long tail = number("tailLines", Long.MAX_VALUE);
         boolean follow = call.flag("follow");
         try (OutputStream out = call.stream("text/plain")) {
             long at = writeTail(out, tail);
             out.flush();
-            while (follow && bytesLeft > 0 && !over.getAsBoolean()) {
-                Thread.sleep(LOOK_AGAIN);
+            while (follow && bytesLeft > 0 && !shouldStop.getAsBoolean()) {
+                Thread.sleep(POLL_INTERVAL);
                 long length = Files.exists(file) ? Files.size(file) : 0;
                 if (length < at) {
                     at = 0;

@@ -58,7 +58,8 @@ final class OpenApi {
         ObjectNode schema = kind.schema().openApi();
         schema.putArray("x-kubernetes-group-version-kind").add(gvk);
         schemas.set(
-                kind.group().replace('.', '_') + "." + kind.version() + "." + kind.kind(), withoutEmptyTypes(schema));
+                kind.group().replace('.', '_') + "." + kind.version() + "." + kind.kind(),
+                withoutValidationRules(schema));
     }
 
     private static ObjectNode queryParameter(String name) {
@@ -67,7 +68,7 @@ final class OpenApi {
         return parameter;
     }
 
-    private static ObjectNode withoutEmptyTypes(ObjectNode schema) {
+    private static ObjectNode withoutValidationRules(ObjectNode schema) {
         schema.remove("x-kubernetes-validations");
         return schema;
     }

@@ -22,25 +22,26 @@ import java.util.function.Predicate;
 
 /** Streams a watch as one JSON line per matching change, until it times out or the client disconnects. */
 final class WatchStream {
-    private static final Duration LONGEST = Duration.ofMinutes(60);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(60);
     private static final long BOOKMARK_SECONDS = 20;
 
     /** The fabric8 client misreads multi-byte characters in a watch over plain HTTP, so they are escaped. */
     private static final ObjectWriter ASCII = Json.MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
-    private final Call call;
+    private final ApiExchange call;
     private final ResourceKind kind;
-    private final Predicate<ObjectNode> wanted;
+    private final Predicate<ObjectNode> filter;
     private final Clock clock;
     private final BooleanSupplier stopping;
     private final boolean table;
     private final Tables.Include include;
     private final boolean bookmarks;
 
-    WatchStream(Call call, ResourceKind kind, Predicate<ObjectNode> wanted, Clock clock, BooleanSupplier stopping) {
+    WatchStream(
+            ApiExchange call, ResourceKind kind, Predicate<ObjectNode> filter, Clock clock, BooleanSupplier stopping) {
         this.call = call;
         this.kind = kind;
-        this.wanted = wanted;
+        this.filter = filter;
         this.clock = clock;
         this.stopping = stopping;
         this.table = call.wantsTable();
@@ -54,8 +55,8 @@ final class WatchStream {
         try (Watch watch = initial ? resources.watch(kind) : resources.watchAfter(kind, revision(from));
                 OutputStream out = call.stream("application/json")) {
             for (ObjectNode object : watch.initial()) {
-                if (wanted.test(object)) {
-                    write(out, "ADDED", shown(object));
+                if (filter.test(object)) {
+                    write(out, "ADDED", render(object));
                 }
             }
             if (call.flag("sendInitialEvents")) {
@@ -120,24 +121,24 @@ final class WatchStream {
     private Duration timeout() {
         String seconds = call.parameter("timeoutSeconds");
         try {
-            return seconds.isEmpty() ? LONGEST : Duration.ofSeconds(Math.min(Long.parseLong(seconds), 86_400));
+            return seconds.isEmpty() ? DEFAULT_TIMEOUT : Duration.ofSeconds(Math.min(Long.parseLong(seconds), 86_400));
         } catch (NumberFormatException e) {
-            return LONGEST;
+            return DEFAULT_TIMEOUT;
         }
     }
 
     /** An object that starts to match the selector is reported as ADDED, and one that stops matching as DELETED. */
     private void write(WatchEvent change, OutputStream out) throws IOException {
-        boolean is = change.type() != WatchEvent.Type.DELETED && wanted.test(change.object());
+        boolean matches = change.type() != WatchEvent.Type.DELETED && filter.test(change.object());
         ObjectNode previous = change.previous();
-        if (previous == null || !wanted.test(previous)) {
-            if (is) {
-                write(out, "ADDED", shown(change.object()));
+        if (previous == null || !filter.test(previous)) {
+            if (matches) {
+                write(out, "ADDED", render(change.object()));
             }
-        } else if (is) {
-            write(out, "MODIFIED", shown(change.object()));
+        } else if (matches) {
+            write(out, "MODIFIED", render(change.object()));
         } else {
-            write(out, "DELETED", shown(lastState(change, previous)));
+            write(out, "DELETED", render(lastState(change, previous)));
         }
     }
 
@@ -150,7 +151,7 @@ final class WatchStream {
         return last;
     }
 
-    private JsonNode shown(ObjectNode object) {
+    private JsonNode render(ObjectNode object) {
         if (!table) {
             return object;
         }

@@ -38,7 +38,7 @@ final class CustomKinds {
                     subresources.has("status"),
                     scale(subresources.path("scale")),
                     new ResourceKind.Behaviour(
-                            NameForm.SUBDOMAIN,
+                            NameFormat.SUBDOMAIN,
                             true,
                             Set.of(),
                             PrinterColumns.of(version.path("additionalPrinterColumns")),
@@ -53,12 +53,12 @@ final class CustomKinds {
             return null;
         }
         return new ResourceKind.ScalePaths(
-                undotted(scale, "specReplicasPath"),
-                undotted(scale, "statusReplicasPath"),
-                undotted(scale, "labelSelectorPath"));
+                stripLeadingDot(scale, "specReplicasPath"),
+                stripLeadingDot(scale, "statusReplicasPath"),
+                stripLeadingDot(scale, "labelSelectorPath"));
     }
 
-    private static String undotted(JsonNode scale, String field) {
+    private static String stripLeadingDot(JsonNode scale, String field) {
         String path = Json.text(scale, field);
         return path.startsWith(".") ? path.substring(1) : path;
     }

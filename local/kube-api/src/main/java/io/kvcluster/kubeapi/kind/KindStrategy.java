@@ -28,7 +28,7 @@ public interface KindStrategy {
     }
 
     /** Returns whether anything other than {@code metadata.finalizers} blocks the removal of a deleted object. */
-    default boolean isHeld(ObjectNode object) {
+    default boolean isDeletionBlocked(ObjectNode object) {
         return false;
     }
 }

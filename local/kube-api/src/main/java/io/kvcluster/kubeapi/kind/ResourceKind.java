@@ -44,7 +44,7 @@ public record ResourceKind(
      * @param columns table columns that kubectl prints
      */
     public record Behaviour(
-            NameForm nameForm,
+            NameFormat nameForm,
             boolean countsGenerations,
             Set<String> selectableFields,
             List<Column> columns,
@@ -76,8 +76,8 @@ public record ResourceKind(
         return group.isEmpty() ? plural : plural + "." + group;
     }
 
-    public ApiError.About about(String name) {
-        return new ApiError.About(group, plural, kind, name);
+    public ApiError.Subject subject(String name) {
+        return new ApiError.Subject(group, plural, kind, name);
     }
 
     /** Hashes only the plural name, because kinds are used as map keys and the other components are large. */

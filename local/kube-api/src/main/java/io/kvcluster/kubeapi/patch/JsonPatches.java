@@ -17,7 +17,7 @@ public final class JsonPatches {
      * @throws ApiError 400 if the patch is malformed, 413 if it has too many operations, 422 if it cannot be applied or
      *     a {@code test} operation fails
      */
-    public static JsonNode apply(JsonNode target, JsonNode patch, ApiError.About about) {
+    public static JsonNode apply(JsonNode target, JsonNode patch, ApiError.Subject about) {
         if (!patch.isArray()) {
             throw ApiError.badRequest("error decoding patch: a JSON patch is a list of operations");
         }

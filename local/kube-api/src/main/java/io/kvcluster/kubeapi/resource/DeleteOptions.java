@@ -20,16 +20,16 @@ public record DeleteOptions(
         ORPHAN
     }
 
-    public static final DeleteOptions PLAIN =
+    public static final DeleteOptions DEFAULT =
             new DeleteOptions(false, OptionalLong.empty(), Propagation.BACKGROUND, "", "");
 
     /** Deletes the object with this UID without a grace period, as a kubelet does after a pod has terminated. */
-    public static DeleteOptions confirmed(String uid) {
+    public static DeleteOptions immediate(String uid) {
         return new DeleteOptions(false, OptionalLong.of(0), Propagation.BACKGROUND, uid, "");
     }
 
     /** Deletes the object with this UID, with its default grace period. */
-    public static DeleteOptions only(String uid) {
+    public static DeleteOptions ifUid(String uid) {
         return new DeleteOptions(false, OptionalLong.empty(), Propagation.BACKGROUND, uid, "");
     }
 

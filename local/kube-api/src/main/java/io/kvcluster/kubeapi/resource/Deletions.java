@@ -21,8 +21,8 @@ final class Deletions {
         this.clock = clock;
     }
 
-    Written delete(Transaction tx, ResourceKind kind, String namespace, String name, DeleteOptions options) {
-        ObjectNode old = Writes.required(tx, kind, namespace, name);
+    WriteResult delete(Transaction tx, ResourceKind kind, String namespace, String name, DeleteOptions options) {
+        ObjectNode old = Writes.getOrThrow(tx, kind, namespace, name);
         checkPreconditions(kind, old, options);
         KindStrategy strategy = kind.behaviour().strategy();
         ObjectNode next = old.deepCopy();
@@ -45,30 +45,30 @@ final class Deletions {
         strategy.prepare(next, old, tx);
         next = Json.normalised(next);
         ObjectKey key = Writes.key(kind, namespace, name);
-        if (isDone(next, kind)) {
+        if (isRemovable(next, kind)) {
             if (!options.dryRun()) {
                 tx.delete(key);
             }
-            return Written.removed(next);
+            return WriteResult.removed(next);
         }
         boolean store = !options.dryRun() && !next.equals(old);
-        return Written.updated(store ? tx.put(key, next) : next, List.of());
+        return WriteResult.updated(store ? tx.put(key, next) : next, List.of());
     }
 
     /** Returns whether the object is marked for deletion and nothing blocks its removal. */
-    static boolean isDone(ObjectNode object, ResourceKind kind) {
+    static boolean isRemovable(ObjectNode object, ResourceKind kind) {
         JsonNode metadata = object.path("metadata");
         return metadata.has("deletionTimestamp")
                 && metadata.path("finalizers").isEmpty()
                 && metadata.path("deletionGracePeriodSeconds").asLong(0) == 0
-                && !kind.behaviour().strategy().isHeld(object);
+                && !kind.behaviour().strategy().isDeletionBlocked(object);
     }
 
     static void checkPreconditions(ResourceKind kind, ObjectNode old, DeleteOptions options) {
         String name = Json.text(old, "metadata", "name");
         // In this message, kube-apiserver uses the kind for custom resources and the resource name for built-in kinds.
-        ApiError.About about =
-                kind.custom() ? new ApiError.About(kind.group(), kind.kind(), kind.kind(), name) : kind.about(name);
+        ApiError.Subject about =
+                kind.custom() ? new ApiError.Subject(kind.group(), kind.kind(), kind.kind(), name) : kind.subject(name);
         String uid = Json.text(old, "metadata", "uid");
         if (!options.uid().isEmpty() && !options.uid().equals(uid)) {
             throw ApiError.conflict(

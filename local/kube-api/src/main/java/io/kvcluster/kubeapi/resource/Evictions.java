@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 final class Evictions {
     private static final String BUDGETS = BuiltInKinds.POD_DISRUPTION_BUDGET.resource();
-    private static final int ASK_AGAIN_SECONDS = 10;
+    private static final int RETRY_AFTER_SECONDS = 10;
 
     private final Clock clock;
     private final Deletions deletions;
@@ -29,16 +29,16 @@ final class Evictions {
         this.deletions = deletions;
     }
 
-    Written evict(Transaction tx, String namespace, String name, ObjectNode eviction, WriteOptions options) {
+    WriteResult evict(Transaction tx, String namespace, String name, ObjectNode eviction, WriteOptions options) {
         if (!Json.text(eviction, "metadata", "name").equals(name)) {
             throw ApiError.badRequest("name in URL does not match name in Eviction object");
         }
-        ObjectNode pod = Writes.required(tx, BuiltInKinds.POD, namespace, name);
-        DeleteOptions asked = DeleteOptions.of(eviction.path("deleteOptions"));
-        Deletions.checkPreconditions(BuiltInKinds.POD, pod, asked);
-        boolean dryRun = options.dryRun() || asked.dryRun();
-        if (!isDisruptedAnyway(pod)) {
-            budgetOf(tx, pod).ifPresent(budget -> spend(tx, budget, pod, dryRun));
+        ObjectNode pod = Writes.getOrThrow(tx, BuiltInKinds.POD, namespace, name);
+        DeleteOptions requested = DeleteOptions.of(eviction.path("deleteOptions"));
+        Deletions.checkPreconditions(BuiltInKinds.POD, pod, requested);
+        boolean dryRun = options.dryRun() || requested.dryRun();
+        if (!canIgnoreBudget(pod)) {
+            budgetOf(tx, pod).ifPresent(budget -> consumeBudget(tx, budget, pod, dryRun));
         }
         if (!dryRun) {
             tx.put(Writes.key(BuiltInKinds.POD, namespace, name), withCondition(pod));
@@ -48,10 +48,10 @@ final class Evictions {
                 BuiltInKinds.POD,
                 namespace,
                 name,
-                new DeleteOptions(dryRun, asked.graceSeconds(), asked.propagation(), "", ""));
+                new DeleteOptions(dryRun, requested.graceSeconds(), requested.propagation(), "", ""));
     }
 
-    private static boolean isDisruptedAnyway(ObjectNode pod) {
+    private static boolean canIgnoreBudget(ObjectNode pod) {
         return List.of("Succeeded", "Failed", "Pending").contains(Json.text(pod, "status", "phase"))
                 || Json.metadata(pod).has("deletionTimestamp");
     }
@@ -62,12 +62,12 @@ final class Evictions {
                         LabelSelector.of(Json.at(budget, "spec", "selector")).test(pod))
                 .toList();
         if (all.size() > 1) {
-            throw ApiError.severalBudgets();
+            throw ApiError.multipleDisruptionBudgets();
         }
         return all.stream().findFirst();
     }
 
-    private static void spend(Transaction tx, ObjectNode budget, ObjectNode pod, boolean dryRun) {
+    private static void consumeBudget(Transaction tx, ObjectNode budget, ObjectNode pod, boolean dryRun) {
         String name = Json.text(budget, "metadata", "name");
         long desired = Json.at(budget, "status", "desiredHealthy").asLong();
         long healthy = Json.at(budget, "status", "currentHealthy").asLong();
@@ -77,12 +77,12 @@ final class Evictions {
         }
         if (Json.at(budget, "status", "observedGeneration").asLong()
                 < Json.at(budget, "metadata", "generation").asLong()) {
-            throw ApiError.overBudget(
-                    "The disruption budget " + name + " is still being processed by the server.", ASK_AGAIN_SECONDS);
+            throw ApiError.disruptionBudgetViolation(
+                    "The disruption budget " + name + " is still being processed by the server.", RETRY_AFTER_SECONDS);
         }
         long allowed = Json.at(budget, "status", "disruptionsAllowed").asLong();
         if (allowed <= 0) {
-            throw ApiError.overBudget(
+            throw ApiError.disruptionBudgetViolation(
                     "The disruption budget " + name + " needs " + desired + " healthy pods and has " + healthy
                             + " currently",
                     0);

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.kubeapi.error.ApiError;
 import io.kvcluster.kubeapi.error.FieldError;
 import io.kvcluster.kubeapi.json.Json;
-import io.kvcluster.kubeapi.kind.NameForm;
+import io.kvcluster.kubeapi.kind.NameFormat;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 final class MetadataValidation {
     private static final Pattern VALUE_FORM = Pattern.compile("(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?");
     private static final Pattern KEY_FORM =
-            Pattern.compile("(" + NameForm.SUBDOMAIN_PATTERN + "/)?([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]");
+            Pattern.compile("(" + NameFormat.SUBDOMAIN_PATTERN + "/)?([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]");
 
     private MetadataValidation() {}
 
@@ -33,10 +33,10 @@ final class MetadataValidation {
         }
         object.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
         ObjectNode metadata = Json.metadata(object);
-        String its = Json.text(metadata, "namespace");
+        String objectNamespace = Json.text(metadata, "namespace");
         if (!kind.namespaced()) {
             metadata.remove("namespace");
-        } else if (!its.isEmpty() && !its.equals(namespace)) {
+        } else if (!objectNamespace.isEmpty() && !objectNamespace.equals(namespace)) {
             throw ApiError.badRequest(
                     "the namespace of the provided object does not match the namespace sent on the request");
         } else {

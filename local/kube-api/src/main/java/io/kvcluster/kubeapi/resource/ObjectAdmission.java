@@ -8,7 +8,7 @@ import io.kvcluster.kubeapi.json.Json;
 import io.kvcluster.kubeapi.kind.KindStrategy;
 import io.kvcluster.kubeapi.kind.ResourceKind;
 import io.kvcluster.kubeapi.schema.Schema;
-import io.kvcluster.kubeapi.schema.Shaping;
+import io.kvcluster.kubeapi.schema.SchemaNormalizer;
 import io.kvcluster.kubeapi.schema.Validator;
 import io.kvcluster.kubeapi.store.Transaction;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ final class ObjectAdmission {
      * @throws ApiError 400 if a field has the wrong type, or a strict request has unknown fields
      */
     static List<String> decode(ObjectNode object, ResourceKind kind, WriteOptions options) {
-        List<String> unknown = Shaping.prune(object, kind.schema()).stream()
+        List<String> unknown = SchemaNormalizer.prune(object, kind.schema()).stream()
                 .map(path -> "unknown field \"" + path + "\"")
                 .toList();
         if (!unknown.isEmpty() && options.unknownFields() == WriteOptions.UnknownFields.STRICT) {
@@ -52,10 +52,10 @@ final class ObjectAdmission {
      */
     static List<String> decodePatched(ObjectNode object, ResourceKind kind, WriteOptions options) {
         if (options.unknownFields() == WriteOptions.UnknownFields.STRICT) {
-            List<String> unknown = Shaping.prune(object.deepCopy(), kind.schema());
+            List<String> unknown = SchemaNormalizer.prune(object.deepCopy(), kind.schema());
             if (!unknown.isEmpty()) {
                 throw ApiError.invalid(
-                        kind.about(Json.text(object, "metadata", "name")),
+                        kind.subject(Json.text(object, "metadata", "name")),
                         List.of(FieldError.invalid(
                                 "patch",
                                 "\"" + object.toString().replace("\"", "\\\"") + "\"",
@@ -75,9 +75,9 @@ final class ObjectAdmission {
      * @throws ApiError 500 if a field is not in the schema
      */
     static List<String> decodeApplied(ObjectNode config, String namespace, ResourceKind kind, WriteOptions options) {
-        List<String> unknown = Shaping.prune(config.deepCopy(), kind.schema());
+        List<String> unknown = SchemaNormalizer.prune(config.deepCopy(), kind.schema());
         if (!unknown.isEmpty()) {
-            throw ApiError.undeclared(
+            throw ApiError.undeclaredFields(
                     namespace + "/" + Json.text(config, "metadata", "name") + "; " + kind.apiVersion() + ", Kind="
                             + kind.kind(),
                     unknown);
@@ -87,7 +87,7 @@ final class ObjectAdmission {
 
     private static ObjectNode withoutNulls(ObjectNode object, ResourceKind kind) {
         ObjectNode copy = object.deepCopy();
-        Shaping.applyDefaults(copy, kind.schema());
+        SchemaNormalizer.applyDefaults(copy, kind.schema());
         return copy;
     }
 
@@ -104,7 +104,7 @@ final class ObjectAdmission {
     static void admit(ObjectNode object, @Nullable ObjectNode old, ResourceKind kind, Transaction tx) {
         Schema schema = kind.schema();
         MetadataValidation.dropEmpty(object);
-        Shaping.applyDefaults(object, schema);
+        SchemaNormalizer.applyDefaults(object, schema);
         KindStrategy strategy = kind.behaviour().strategy();
         strategy.prepare(object, old, tx);
         List<FieldError> errors = new ArrayList<>(MetadataValidation.check(object, kind));
@@ -118,13 +118,13 @@ final class ObjectAdmission {
         }
         errors.addAll(strategy.validate(object, old));
         if (!errors.isEmpty()) {
-            throw ApiError.invalid(kind.about(Json.text(object, "metadata", "name")), errors);
+            throw ApiError.invalid(kind.subject(Json.text(object, "metadata", "name")), errors);
         }
     }
 
     private static void checkRules(
             ObjectNode object, @Nullable ObjectNode old, Schema schema, List<FieldError> errors) {
-        if (!CelRules.any(schema)) {
+        if (!CelRules.hasRules(schema)) {
             return;
         }
         if (errors.stream().anyMatch(error -> error.kind().blocksRules())) {

@@ -17,30 +17,31 @@ import java.util.stream.Collectors;
 final class Quotas {
     private static final String RESOURCE = BuiltInKinds.RESOURCE_QUOTA.resource();
     private static final String COUNT = "count/";
-    private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
+    private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
     private Quotas() {}
 
     /** One limit of a quota and its current usage. */
-    private record Bound(String name, long used, long hard) {}
+    private record Limit(String name, long used, long hard) {}
 
     /** @throws ApiError 403 if one more object of this kind would exceed a quota */
     static void check(Transaction tx, ResourceKind kind, String namespace, String name) {
         for (ObjectNode quota : tx.list(RESOURCE, namespace)) {
-            List<Bound> exceeded = bounds(tx, quota).stream()
+            List<Limit> exceeded = limits(tx, quota).stream()
                     .filter(bound -> resource(bound.name()).equals(kind.resource()) && bound.used() >= bound.hard())
                     .toList();
             if (!exceeded.isEmpty()) {
                 throw ApiError.forbidden(
-                        kind.about(name),
+                        kind.subject(name),
                         "exceeded quota: " + Json.text(quota, "metadata", "name") + ", requested: "
-                                + each(exceeded, _ -> 1) + ", used: " + each(exceeded, Bound::used) + ", limited: "
-                                + each(exceeded, Bound::hard));
+                                + formatLimits(exceeded, _ -> 1) + ", used: " + formatLimits(exceeded, Limit::used)
+                                + ", limited: "
+                                + formatLimits(exceeded, Limit::hard));
             }
         }
     }
 
-    private static String each(List<Bound> bounds, ToLongFunction<Bound> number) {
+    private static String formatLimits(List<Limit> bounds, ToLongFunction<Limit> number) {
         return bounds.stream()
                 .map(bound -> bound.name() + "=" + number.applyAsLong(bound))
                 .collect(Collectors.joining(","));
@@ -50,7 +51,7 @@ final class Quotas {
         ObjectNode status = Json.object();
         ObjectNode hard = status.putObject("hard");
         ObjectNode used = status.putObject("used");
-        for (Bound bound : bounds(tx, quota)) {
+        for (Limit bound : limits(tx, quota)) {
             hard.put(bound.name(), String.valueOf(bound.hard()));
             used.put(bound.name(), String.valueOf(bound.used()));
         }
@@ -58,15 +59,16 @@ final class Quotas {
     }
 
     /** Returns the quota's limits, ordered by name. */
-    private static List<Bound> bounds(Transaction tx, ObjectNode quota) {
+    private static List<Limit> limits(Transaction tx, ObjectNode quota) {
         String namespace = Json.text(quota, "metadata", "namespace");
-        Map<String, Bound> bounds = new TreeMap<>();
+        Map<String, Limit> bounds = new TreeMap<>();
         Json.at(quota, "spec", "hard").properties().forEach(each -> {
             String name = each.getKey();
             long used = tx.list(resource(name), namespace).stream()
-                    .filter(object -> !name.equals("pods") || !ENDED.contains(Json.text(object, "status", "phase")))
+                    .filter(object ->
+                            !name.equals("pods") || !TERMINAL_PHASES.contains(Json.text(object, "status", "phase")))
                     .count();
-            bounds.put(name, new Bound(name, used, each.getValue().asLong()));
+            bounds.put(name, new Limit(name, used, each.getValue().asLong()));
         });
         return List.copyOf(bounds.values());
     }

@@ -36,7 +36,7 @@ public final class Resources {
     private final Writes writes;
     private final Deletions deletions;
     private final Evictions evictions;
-    private final ReviewedWrites reviewed;
+    private final WebhookWrites webhookWrites;
     private volatile Catalog catalog;
     private volatile Webhooks webhooks;
 
@@ -46,7 +46,7 @@ public final class Resources {
         this.webhooks = store.call(tx -> Webhooks.of(tx.list(WEBHOOKS.resource(), "")));
         NameGenerator names = new NameGenerator(random);
         this.writes = new Writes(clock, names);
-        this.reviewed = new ReviewedWrites(store, writes, names);
+        this.webhookWrites = new WebhookWrites(store, writes, names);
         this.deletions = new Deletions(clock);
         this.evictions = new Evictions(clock, deletions);
     }
@@ -61,7 +61,7 @@ public final class Resources {
 
     /** @throws ApiError 404 if the object does not exist */
     public ObjectNode get(ResourceKind kind, String namespace, String name) {
-        return store.call(tx -> Writes.required(tx, kind, namespace, name));
+        return store.call(tx -> Writes.getOrThrow(tx, kind, namespace, name));
     }
 
     public Optional<ObjectNode> find(ResourceKind kind, String namespace, String name) {
@@ -79,7 +79,7 @@ public final class Resources {
     }
 
     /** Returns a consistent snapshot of all objects, by kind. */
-    public Map<ResourceKind, List<ObjectNode>> everything() {
+    public Map<ResourceKind, List<ObjectNode>> listAll() {
         return store.call(tx -> {
             Map<ResourceKind, List<ObjectNode>> all = new LinkedHashMap<>();
             catalog.all().forEach(kind -> all.put(kind, tx.list(kind.resource(), "")));
@@ -88,8 +88,8 @@ public final class Resources {
     }
 
     /** Watches all kinds, starting with the next change. */
-    public Watch watchEverything() {
-        return store.watchEverything();
+    public Watch watchAll() {
+        return store.watchAll();
     }
 
     /** Watches one kind, starting with the existing objects. */
@@ -102,12 +102,12 @@ public final class Resources {
         return store.watchAfter(kind.resource(), revision);
     }
 
-    public Written create(ResourceKind kind, String namespace, ObjectNode body, WriteOptions options) {
+    public WriteResult create(ResourceKind kind, String namespace, ObjectNode body, WriteOptions options) {
         return admit(kind, "", options, tx -> writes.create(tx, kind, namespace, body.deepCopy(), options));
     }
 
     /** Replaces an object, or its status or scale subresource. */
-    public Written update(
+    public WriteResult update(
             ResourceKind kind,
             String namespace,
             String name,
@@ -116,7 +116,7 @@ public final class Resources {
             WriteOptions options) {
         if (subresource.equals("scale")) {
             return write(kind, tx -> {
-                ObjectNode old = Writes.required(tx, kind, namespace, name);
+                ObjectNode old = Writes.getOrThrow(tx, kind, namespace, name);
                 Scaling.checkVersion(kind, old, body);
                 return writes.scale(tx, kind, old, body, options);
             });
@@ -129,7 +129,7 @@ public final class Resources {
     }
 
     /** Patches an object, its status or its scale; server-side apply creates a missing object. */
-    public Written patch(
+    public WriteResult patch(
             ResourceKind kind,
             String namespace,
             String name,
@@ -145,7 +145,7 @@ public final class Resources {
     }
 
     /** Atomically reads, modifies and writes an object. For in-process callers. */
-    public Written edit(
+    public WriteResult edit(
             ResourceKind kind,
             String namespace,
             String name,
@@ -153,7 +153,7 @@ public final class Resources {
             WriteOptions options,
             java.util.function.Consumer<ObjectNode> change) {
         return admit(kind, subresource, options, tx -> {
-            ObjectNode next = Writes.required(tx, kind, namespace, name).deepCopy();
+            ObjectNode next = Writes.getOrThrow(tx, kind, namespace, name).deepCopy();
             change.accept(next);
             return writes.replace(tx, kind, namespace, name, subresource, next, options);
         });
@@ -169,7 +169,7 @@ public final class Resources {
         return store.call(tx -> Quotas.status(tx, quota));
     }
 
-    public Written delete(ResourceKind kind, String namespace, String name, DeleteOptions options) {
+    public WriteResult delete(ResourceKind kind, String namespace, String name, DeleteOptions options) {
         return write(kind, tx -> deletions.delete(tx, kind, namespace, name, options));
     }
 
@@ -178,7 +178,7 @@ public final class Resources {
      *
      * @param eviction the Eviction object from the request body
      */
-    public Written evict(String namespace, String pod, ObjectNode eviction, WriteOptions options) {
+    public WriteResult evict(String namespace, String pod, ObjectNode eviction, WriteOptions options) {
         return write(BuiltInKinds.POD, tx -> evictions.evict(tx, namespace, pod, eviction, options));
     }
 
@@ -195,17 +195,17 @@ public final class Resources {
     }
 
     /** Performs the write, calling any matching webhooks. Writes to the scale subresource bypass webhooks. */
-    private Written admit(
-            ResourceKind kind, String subresource, WriteOptions options, Function<Transaction, Written> write) {
-        Webhooks now = webhooks;
-        return !options.reviewed() || subresource.equals("scale") || !now.concern(kind, subresource)
+    private WriteResult admit(
+            ResourceKind kind, String subresource, WriteOptions options, Function<Transaction, WriteResult> write) {
+        Webhooks currentWebhooks = webhooks;
+        return !options.callWebhooks() || subresource.equals("scale") || !currentWebhooks.hasRuleFor(kind, subresource)
                 ? write(kind, write)
-                : reviewed.write(now, kind, subresource, options, write);
+                : webhookWrites.write(currentWebhooks, kind, subresource, options, write);
     }
 
-    private Written write(ResourceKind kind, Function<Transaction, Written> write) {
+    private WriteResult write(ResourceKind kind, Function<Transaction, WriteResult> write) {
         return store.call(tx -> {
-            Written written = write.apply(tx);
+            WriteResult written = write.apply(tx);
             if (kind.resource().equals(WEBHOOKS.resource())) {
                 webhooks = Webhooks.of(tx.list(WEBHOOKS.resource(), ""));
             }

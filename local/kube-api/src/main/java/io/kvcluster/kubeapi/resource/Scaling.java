@@ -48,7 +48,7 @@ final class Scaling {
         String name = Json.text(object, "metadata", "name");
         if (wanted < 0 && !kind.custom()) {
             throw ApiError.invalid(
-                    new ApiError.About("autoscaling", "scales", "Scale", name),
+                    new ApiError.Subject("autoscaling", "scales", "Scale", name),
                     List.of(FieldError.invalid(
                             "spec.replicas", String.valueOf(wanted), "must be greater than or equal to 0")));
         }

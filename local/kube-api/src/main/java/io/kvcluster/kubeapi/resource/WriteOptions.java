@@ -7,10 +7,10 @@ package io.kvcluster.kubeapi.resource;
  * @param manager name of the field manager
  * @param force whether to take ownership of conflicting fields (server-side apply only)
  * @param unknownFields handling of fields that are not in the schema
- * @param reviewed whether admission webhooks are called
+ * @param callWebhooks whether admission webhooks are called
  */
 public record WriteOptions(
-        boolean dryRun, String manager, boolean force, UnknownFields unknownFields, boolean reviewed) {
+        boolean dryRun, String manager, boolean force, UnknownFields unknownFields, boolean callWebhooks) {
     /** The values of the {@code fieldValidation} parameter. */
     public enum UnknownFields {
         IGNORE,
@@ -23,12 +23,12 @@ public record WriteOptions(
     }
 
     /** Returns a copy that bypasses webhooks, so that an unreachable webhook cannot block bootstrap. */
-    public WriteOptions pastWebhooks() {
+    public WriteOptions withoutWebhooks() {
         return new WriteOptions(dryRun, manager, force, unknownFields, false);
     }
 
     /** Returns the default options for an in-process component with this field manager name. */
-    public static WriteOptions by(String manager) {
+    public static WriteOptions forManager(String manager) {
         return new WriteOptions(false, manager, false, UnknownFields.IGNORE);
     }
 }

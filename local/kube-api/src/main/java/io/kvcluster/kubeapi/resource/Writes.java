@@ -13,14 +13,14 @@ import io.kvcluster.kubeapi.patch.MergePatch;
 import io.kvcluster.kubeapi.patch.StrategicMergePatch;
 import io.kvcluster.kubeapi.store.ObjectKey;
 import io.kvcluster.kubeapi.store.Transaction;
-import io.kvcluster.kubeapi.webhook.Proposal;
+import io.kvcluster.kubeapi.webhook.AdmissionRequest;
 import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** Creates and updates objects within one transaction. */
 final class Writes {
-    private static final List<String> KEPT_METADATA = List.of(
+    private static final List<String> SERVER_MANAGED_METADATA = List.of(
             "uid",
             "creationTimestamp",
             "deletionTimestamp",
@@ -40,15 +40,15 @@ final class Writes {
         return new ObjectKey(kind.resource(), kind.namespaced() ? namespace : "", name);
     }
 
-    static ObjectNode required(Transaction tx, ResourceKind kind, String namespace, String name) {
-        return tx.get(key(kind, namespace, name)).orElseThrow(() -> ApiError.notFound(kind.about(name)));
+    static ObjectNode getOrThrow(Transaction tx, ResourceKind kind, String namespace, String name) {
+        return tx.get(key(kind, namespace, name)).orElseThrow(() -> ApiError.notFound(kind.subject(name)));
     }
 
     static String timestamp(Clock clock) {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    Written create(Transaction tx, ResourceKind kind, String namespace, ObjectNode object, WriteOptions options) {
+    WriteResult create(Transaction tx, ResourceKind kind, String namespace, ObjectNode object, WriteOptions options) {
         MetadataValidation.checkTarget(object, kind, namespace);
         if (!Json.text(object, "metadata", "resourceVersion").isEmpty()) {
             throw ApiError.badRequest("resourceVersion should not be set on objects to be created");
@@ -61,7 +61,7 @@ final class Writes {
 
     private void prepareNew(ObjectNode object, ResourceKind kind) {
         ObjectNode metadata = Json.metadata(object);
-        metadata.remove(KEPT_METADATA.subList(0, KEPT_METADATA.size() - 1));
+        metadata.remove(SERVER_MANAGED_METADATA.subList(0, SERVER_MANAGED_METADATA.size() - 1));
         if (Json.text(metadata, "name").isEmpty()
                 && !Json.text(metadata, "generateName").isEmpty()) {
             metadata.put("name", Json.text(metadata, "generateName") + names.suffix());
@@ -77,7 +77,7 @@ final class Writes {
     }
 
     /** Stores a prepared new object. {@code owned} carries the managed fields of a server-side apply, or is empty. */
-    private Written insert(
+    private WriteResult insert(
             Transaction tx,
             ResourceKind kind,
             ObjectNode object,
@@ -95,25 +95,25 @@ final class Writes {
         }
         ObjectKey key = key(kind, namespace, name);
         if (tx.get(key).isPresent()) {
-            throw ApiError.alreadyExists(kind.about(name));
+            throw ApiError.alreadyExists(kind.subject(name));
         }
         if (owned.isEmpty()) {
             ownership(kind, "", options).recordUpdate(Json.object(), object);
         } else {
             Json.metadata(object).set("managedFields", Json.at(owned, "metadata", "managedFields"));
         }
-        return Written.created(options.dryRun() ? object : tx.put(key, object), warnings);
+        return WriteResult.created(options.dryRun() ? object : tx.put(key, object), warnings);
     }
 
     private static void checkNamespace(Transaction tx, ResourceKind kind, String namespace, String name) {
         ObjectNode found = tx.get(key(BuiltInKinds.NAMESPACE, "", namespace))
-                .orElseThrow(() -> ApiError.notFound(BuiltInKinds.NAMESPACE.about(namespace)));
+                .orElseThrow(() -> ApiError.notFound(BuiltInKinds.NAMESPACE.subject(namespace)));
         if (Json.text(found, "status", "phase").equals("Terminating")) {
-            throw ApiError.terminating(kind.about(name), namespace);
+            throw ApiError.terminating(kind.subject(name), namespace);
         }
     }
 
-    Written replace(
+    WriteResult replace(
             Transaction tx,
             ResourceKind kind,
             String namespace,
@@ -121,18 +121,18 @@ final class Writes {
             String subresource,
             ObjectNode body,
             WriteOptions options) {
-        ObjectNode old = required(tx, kind, namespace, name);
+        ObjectNode old = getOrThrow(tx, kind, namespace, name);
         MetadataValidation.checkTarget(body, kind, namespace);
-        String its = Json.text(body, "metadata", "name");
-        if (!its.equals(name)) {
+        String objectName = Json.text(body, "metadata", "name");
+        if (!objectName.equals(name)) {
             throw ApiError.badRequest(
-                    "the name of the object (" + its + ") does not match the name on the URL (" + name + ")");
+                    "the name of the object (" + objectName + ") does not match the name on the URL (" + name + ")");
         }
         List<String> warnings = ObjectAdmission.decode(body, kind, options);
         String version = Json.text(body, "metadata", "resourceVersion");
         if (version.isEmpty() && kind.custom()) {
             throw ApiError.invalid(
-                    new ApiError.About(kind.group(), kind.plural(), kind.plural(), name),
+                    new ApiError.Subject(kind.group(), kind.plural(), kind.plural(), name),
                     List.of(FieldError.invalid("metadata.resourceVersion", "0", "must be specified for an update")));
         }
         checkVersion(kind, old, body);
@@ -146,7 +146,7 @@ final class Writes {
         String storedUid = Json.text(old, "metadata", "uid");
         if (!uid.isEmpty() && !uid.equals(storedUid)) {
             throw ApiError.conflict(
-                    kind.about(name),
+                    kind.subject(name),
                     "StorageError: invalid object, Code: 4, Key: /registry/"
                             + (kind.group().isEmpty() ? "" : kind.group() + "/") + kind.plural() + "/"
                             + (kind.namespaced() ? Json.text(old, "metadata", "namespace") + "/" : "") + name
@@ -155,11 +155,11 @@ final class Writes {
         }
         String version = Json.text(next, "metadata", "resourceVersion");
         if (!version.isEmpty() && !version.equals(Json.text(old, "metadata", "resourceVersion"))) {
-            throw ApiError.stale(kind.about(name));
+            throw ApiError.stale(kind.subject(name));
         }
     }
 
-    Written patch(
+    WriteResult patch(
             Transaction tx,
             ResourceKind kind,
             String namespace,
@@ -171,11 +171,11 @@ final class Writes {
         if (type == PatchType.APPLY) {
             return apply(tx, kind, namespace, name, subresource, patch, options);
         }
-        ObjectNode old = required(tx, kind, namespace, name);
+        ObjectNode old = getOrThrow(tx, kind, namespace, name);
         boolean scale = subresource.equals("scale");
         ObjectNode base = scale ? Scaling.of(kind, old) : old;
         JsonNode patched = switch (type) {
-            case JSON -> JsonPatches.apply(base, patch, kind.about(name));
+            case JSON -> JsonPatches.apply(base, patch, kind.subject(name));
             case MERGE -> MergePatch.apply(base, patch);
             case STRATEGIC -> StrategicMergePatch.apply(base, object(patch), kind.schema());
             case APPLY -> throw new IllegalStateException("unreachable: apply patches are handled above");
@@ -192,11 +192,11 @@ final class Writes {
     }
 
     private static void checkName(ResourceKind kind, String name, ObjectNode next) {
-        String its = Json.text(next, "metadata", "name");
-        if (!its.equals(name)) {
+        String objectName = Json.text(next, "metadata", "name");
+        if (!objectName.equals(name)) {
             throw ApiError.invalid(
-                    kind.about(name),
-                    List.of(FieldError.invalid("metadata.name", "\"" + its + "\"", "field is immutable")));
+                    kind.subject(name),
+                    List.of(FieldError.invalid("metadata.name", "\"" + objectName + "\"", "field is immutable")));
         }
     }
 
@@ -207,14 +207,14 @@ final class Writes {
         throw ApiError.badRequest("the patch, or its result, is not a JSON object");
     }
 
-    Written scale(Transaction tx, ResourceKind kind, ObjectNode old, ObjectNode scale, WriteOptions options) {
+    WriteResult scale(Transaction tx, ResourceKind kind, ObjectNode old, ObjectNode scale, WriteOptions options) {
         ObjectNode next = old.deepCopy();
         Scaling.set(kind, next, scale);
-        Written written = change(tx, kind, old, next, "scale", false, options, List.of());
-        return Written.updated(Scaling.of(kind, written.object()), written.warnings());
+        WriteResult written = change(tx, kind, old, next, "scale", false, options, List.of());
+        return WriteResult.updated(Scaling.of(kind, written.object()), written.warnings());
     }
 
-    private Written apply(
+    private WriteResult apply(
             Transaction tx,
             ResourceKind kind,
             String namespace,
@@ -225,25 +225,25 @@ final class Writes {
         ObjectNode config = object(patch).deepCopy();
         if (options.manager().isEmpty()) {
             throw ApiError.invalid(
-                    new ApiError.About("meta.k8s.io", "patchoptions", "PatchOptions", ""),
+                    new ApiError.Subject("meta.k8s.io", "patchoptions", "PatchOptions", ""),
                     List.of(FieldError.required("fieldManager", "is required for apply patch")));
         }
         if (!Json.at(config, "metadata", "managedFields").isMissingNode()) {
             throw ApiError.badRequest("metadata.managedFields must be nil");
         }
-        String said = Json.text(config, "metadata", "namespace");
+        String configNamespace = Json.text(config, "metadata", "namespace");
         MetadataValidation.checkTarget(config, kind, namespace);
         Json.metadata(config).put("name", name);
-        List<String> warnings = ObjectAdmission.decodeApplied(config, said, kind, options);
+        List<String> warnings = ObjectAdmission.decodeApplied(config, configNamespace, kind, options);
         ObjectNode old = tx.get(key(kind, namespace, name)).orElse(null);
         if (old == null && !subresource.isEmpty()) {
-            throw ApiError.notFound(kind.about(name));
+            throw ApiError.notFound(kind.subject(name));
         }
         Ownership ownership = ownership(kind, subresource, options);
         if (old == null) {
             if (!Json.text(config, "metadata", "uid").isEmpty()) {
                 throw ApiError.conflict(
-                        kind.about(name),
+                        kind.subject(name),
                         "uid mismatch: the provided object specified uid " + Json.text(config, "metadata", "uid")
                                 + ", and no existing object was found");
             }
@@ -260,14 +260,18 @@ final class Writes {
     /**
      * Stores an object that this class prepared and webhooks then mutated. No field manager owns the webhooks' changes.
      */
-    Written reviewed(
-            Transaction tx, Proposal proposal, ObjectNode changed, WriteOptions options, List<String> warnings) {
+    WriteResult storeMutated(
+            Transaction tx,
+            AdmissionRequest proposal,
+            ObjectNode changed,
+            WriteOptions options,
+            List<String> warnings) {
         ResourceKind kind = proposal.kind();
         ObjectNode object = changed.deepCopy();
         ObjectNode prepared = proposal.object();
         checkName(kind, Json.text(prepared, "metadata", "name"), object);
         MetadataValidation.checkTarget(object, kind, Json.text(prepared, "metadata", "namespace"));
-        ObjectAdmission.decode(object, kind, WriteOptions.by(options.manager()));
+        ObjectAdmission.decode(object, kind, WriteOptions.forManager(options.manager()));
         Json.metadata(object).set("managedFields", Json.at(prepared, "metadata", "managedFields"));
         ObjectNode old = proposal.old();
         return old == null
@@ -276,7 +280,7 @@ final class Writes {
     }
 
     /** Defaults, validates and stores an update. Only fields that belong to the given subresource are updated. */
-    private Written change(
+    private WriteResult change(
             Transaction tx,
             ResourceKind kind,
             ObjectNode old,
@@ -301,17 +305,17 @@ final class Writes {
         }
         next = Json.normalised(next);
         if (next.equals(old)) {
-            return Written.updated(old, warnings);
+            return WriteResult.updated(old, warnings);
         }
         if (options.dryRun()) {
-            return Written.updated(next, warnings);
+            return WriteResult.updated(next, warnings);
         }
         ObjectKey key = key(kind, Json.text(old, "metadata", "namespace"), Json.text(old, "metadata", "name"));
-        if (Deletions.isDone(next, kind)) {
+        if (Deletions.isRemovable(next, kind)) {
             tx.delete(key);
-            return Written.updated(next, warnings);
+            return WriteResult.updated(next, warnings);
         }
-        return Written.updated(tx.put(key, next), warnings);
+        return WriteResult.updated(tx.put(key, next), warnings);
     }
 
     private static ObjectNode withStatus(ObjectNode old, ObjectNode wanted) {
@@ -339,7 +343,7 @@ final class Writes {
     private static void keepMetadata(ObjectNode old, ObjectNode next) {
         ObjectNode from = Json.metadata(old);
         ObjectNode to = Json.metadata(next);
-        for (String field : KEPT_METADATA) {
+        for (String field : SERVER_MANAGED_METADATA) {
             to.remove(field);
             if (from.has(field)) {
                 to.set(field, from.get(field));

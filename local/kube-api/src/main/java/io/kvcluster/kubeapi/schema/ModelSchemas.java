@@ -21,7 +21,7 @@ public final class ModelSchemas {
     public static final Schema METADATA = new ModelSchemas(new ModelTraits()).of(ObjectMeta.class);
 
     private final ModelTraits traits;
-    private final Map<Class<?>, ObjectNode> known = new HashMap<>();
+    private final Map<Class<?>, ObjectNode> cache = new HashMap<>();
 
     public ModelSchemas(ModelTraits traits) {
         this.traits = traits;
@@ -69,10 +69,10 @@ public final class ModelSchemas {
         if (opaque || !raw.getName().startsWith("io.fabric8.kubernetes.api.model")) {
             return Json.object().put("x-kubernetes-preserve-unknown-fields", true);
         }
-        ObjectNode done = known.get(raw);
+        ObjectNode done = cache.get(raw);
         if (done == null) {
             done = describeClass(raw, type);
-            known.put(raw, done);
+            cache.put(raw, done);
         }
         return done.deepCopy();
     }
@@ -113,10 +113,10 @@ public final class ModelSchemas {
         if (traits.isAtomicField(type, field)) {
             schema.put("x-kubernetes-map-type", "atomic");
         }
-        String missing = traits.defaultOf(type, field);
-        if (missing != null) {
+        String defaultJson = traits.defaultOf(type, field);
+        if (defaultJson != null) {
             try {
-                schema.set("default", Json.parse(missing.getBytes(StandardCharsets.UTF_8)));
+                schema.set("default", Json.parse(defaultJson.getBytes(StandardCharsets.UTF_8)));
             } catch (JsonProcessingException e) {
                 throw new IllegalStateException("invalid JSON in the default value of " + type + "." + field, e);
             }

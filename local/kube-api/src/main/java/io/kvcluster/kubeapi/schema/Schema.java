@@ -166,7 +166,7 @@ public final class Schema {
         return source.path("nullable").asBoolean(false);
     }
 
-    public boolean keepsUnknown() {
+    public boolean preservesUnknownFields() {
         return source.path("x-kubernetes-preserve-unknown-fields").asBoolean(false);
     }
 

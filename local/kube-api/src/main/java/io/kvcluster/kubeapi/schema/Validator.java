@@ -159,19 +159,20 @@ public final class Validator {
             BigDecimal most = rules.path("maximum").decimalValue();
             boolean open = rules.path("exclusiveMaximum").asBoolean(false);
             if (number.compareTo(most) > 0 || open && number.compareTo(most) == 0) {
-                bound(value, path, open ? "less than " : "less than or equal to ", most);
+                addBoundError(value, path, open ? "less than " : "less than or equal to ", most);
             }
         }
         if (rules.has("minimum")) {
             BigDecimal least = rules.path("minimum").decimalValue();
             boolean open = rules.path("exclusiveMinimum").asBoolean(false);
             if (number.compareTo(least) < 0 || open && number.compareTo(least) == 0) {
-                bound(value, path, open ? "greater than " : "greater than or equal to ", least);
+                addBoundError(value, path, open ? "greater than " : "greater than or equal to ", least);
             }
         }
         if (rules.has("multipleOf")
                 && number.remainder(rules.path("multipleOf").decimalValue()).signum() != 0) {
-            bound(value, path, "a multiple of ", rules.path("multipleOf").decimalValue());
+            addBoundError(
+                    value, path, "a multiple of ", rules.path("multipleOf").decimalValue());
         }
         boolean tooWide =
                 rules.path("format").asText("").equals("int32") && value.isIntegralNumber() && !value.canConvertToInt();
@@ -180,7 +181,7 @@ public final class Validator {
         }
     }
 
-    private void bound(JsonNode value, String path, String relation, BigDecimal limit) {
+    private void addBoundError(JsonNode value, String path, String relation, BigDecimal limit) {
         errors.add(FieldError.invalid(
                 path, value.asText(), path + " in body should be " + relation + limit.toPlainString()));
     }
@@ -207,11 +208,11 @@ public final class Validator {
         }
         int any = matches(value, rules.path("anyOf"), path);
         if (rules.path("anyOf").isArray() && any == 0) {
-            combination(value, path, "must validate at least one schema (anyOf)");
+            addCombinationError(value, path, "must validate at least one schema (anyOf)");
         }
         int one = matches(value, rules.path("oneOf"), path);
         if (rules.path("oneOf").isArray() && one != 1) {
-            combination(
+            addCombinationError(
                     value,
                     path,
                     "must validate one and only one schema (oneOf). "
@@ -219,12 +220,12 @@ public final class Validator {
         }
         if (rules.path("not").isObject()
                 && validate(value, Schema.of(rules.path("not")), path).isEmpty()) {
-            combination(value, path, "must not validate the schema (not)");
+            addCombinationError(value, path, "must not validate the schema (not)");
         }
     }
 
-    private void combination(JsonNode value, String path, String why) {
-        errors.add(FieldError.invalid(path, shown(value), "\"" + path + "\" " + why));
+    private void addCombinationError(JsonNode value, String path, String why) {
+        errors.add(FieldError.invalid(path, displayValue(value), "\"" + path + "\" " + why));
     }
 
     private static int matches(JsonNode value, JsonNode alternatives, String path) {
@@ -281,7 +282,7 @@ public final class Validator {
         }
     }
 
-    static String shown(JsonNode value) {
+    static String displayValue(JsonNode value) {
         return value.isObject() ? "\"object\"" : value.isArray() ? "\"array\"" : value.toString();
     }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** A label selector in its text form ({@code a=b,c in (d,e),!f}) or its object form (matchLabels, matchExpressions). */
 public final class LabelSelector implements Predicate<JsonNode> {
-    private static final Pattern ONE = Pattern.compile(
+    private static final Pattern REQUIREMENT = Pattern.compile(
             "\\s*(?:(?<absent>!)\\s*(?<nokey>[\\w./-]+)|(?<key>[\\w./-]+)(?:\\s*(?<op>==|=|!=)\\s*(?<value>[\\w.-]*)"
                     + "|\\s+(?<set>in|notin)\\s*\\((?<values>[^)]*)\\))?)\\s*(?:,|$)");
 
@@ -45,7 +45,7 @@ public final class LabelSelector implements Predicate<JsonNode> {
     /** @throws ApiError 400 if the text is not a valid selector */
     public static LabelSelector parse(String text) {
         List<Requirement> all = new ArrayList<>();
-        Matcher matcher = ONE.matcher(text);
+        Matcher matcher = REQUIREMENT.matcher(text);
         int at = 0;
         while (at < text.length()) {
             if (!matcher.find(at) || matcher.start() != at) {

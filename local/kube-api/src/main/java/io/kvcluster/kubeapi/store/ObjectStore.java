@@ -28,28 +28,28 @@ import org.slf4j.LoggerFactory;
 public final class ObjectStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectStore.class);
     private static final int MAX_BATCH = 64;
-    private static final int MAX_WAITING = 4096;
+    private static final int MAX_QUEUED = 4096;
     private static final int MAX_HISTORY = 5_000;
 
     private final NavigableMap<ObjectKey, ObjectNode> objects = new TreeMap<>();
     private final Journal journal;
-    private final BlockingQueue<Work<?>> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final BlockingQueue<Work<?>> queue = new LinkedBlockingQueue<>(MAX_QUEUED);
     private final ArrayDeque<WatchEvent> history = new ArrayDeque<>();
     private final List<WatchEvent> uncommitted = new ArrayList<>();
     private final Set<Watch> watches = new HashSet<>();
-    private final Thread owner;
+    private final Thread storeThread;
     private long revision;
     private long historyStart;
     private volatile boolean stopping;
     private volatile boolean closed;
 
-    private record Work<R>(Function<Transaction, R> task, CompletableFuture<R> answer, List<Runnable> done) {
+    private record Work<R>(Function<Transaction, R> task, CompletableFuture<R> future, List<Runnable> done) {
         void run(Transaction transaction) {
             try {
                 R result = task.apply(transaction);
-                done.add(() -> answer.complete(result));
+                done.add(() -> future.complete(result));
             } catch (RuntimeException e) {
-                done.add(() -> answer.completeExceptionally(e));
+                done.add(() -> future.completeExceptionally(e));
             }
         }
     }
@@ -59,7 +59,7 @@ public final class ObjectStore implements AutoCloseable {
         this.journal = opened.journal();
         this.revision = Math.max(1, opened.revision());
         this.historyStart = revision;
-        this.owner = Thread.ofPlatform().name("object-store").daemon(true).start(this::loop);
+        this.storeThread = Thread.ofPlatform().name("object-store").daemon(true).start(this::loop);
     }
 
     /** @throws IOException if the file cannot be read or is corrupt */
@@ -73,18 +73,18 @@ public final class ObjectStore implements AutoCloseable {
      * @throws ApiError if the task throws it, or 503 if the store is closed, has failed or is overloaded
      */
     public <R> R call(Function<Transaction, R> task) {
-        CompletableFuture<R> answer = new CompletableFuture<>();
-        if (stopping || closed || !waiting.offer(new Work<>(task, answer, new ArrayList<>(1)))) {
+        CompletableFuture<R> future = new CompletableFuture<>();
+        if (stopping || closed || !queue.offer(new Work<>(task, future, new ArrayList<>(1)))) {
             throw ApiError.unavailable(
                     stopping || closed
                             ? "the API server is stopped"
                             : "the API server is overloaded: too many queued requests");
         }
         if (closed) {
-            waiting.forEach(this::refuse);
+            queue.forEach(this::reject);
         }
         try {
-            return answer.join();
+            return future.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof ApiError error) {
                 throw error;
@@ -106,7 +106,7 @@ public final class ObjectStore implements AutoCloseable {
     }
 
     /** Watches all collections, starting with the next change. */
-    public Watch watchEverything() {
+    public Watch watchAll() {
         return call(tx -> {
             Watch watch = new Watch(this, "", List.of(), revision);
             watches.add(watch);
@@ -131,19 +131,19 @@ public final class ObjectStore implements AutoCloseable {
         });
     }
 
-    void forget(Watch watch) {
+    void removeWatch(Watch watch) {
         if (!closed) {
-            waiting.offer(new Work<>(tx -> watches.remove(watch), new CompletableFuture<>(), new ArrayList<>(1)));
+            queue.offer(new Work<>(tx -> watches.remove(watch), new CompletableFuture<>(), new ArrayList<>(1)));
         }
     }
 
     private void loop() {
         List<Work<?>> batch = new ArrayList<>();
         try {
-            while (!stopping || !waiting.isEmpty()) {
-                batch.add(waiting.take());
-                waiting.drainTo(batch, MAX_BATCH - 1);
-                batch.forEach(work -> work.run(new Pass()));
+            while (!stopping || !queue.isEmpty()) {
+                batch.add(queue.take());
+                queue.drainTo(batch, MAX_BATCH - 1);
+                batch.forEach(work -> work.run(new StoreTransaction()));
                 journal.force(objects, revision);
                 publish();
                 batch.forEach(work -> work.done().forEach(Runnable::run));
@@ -155,9 +155,9 @@ public final class ObjectStore implements AutoCloseable {
             LOG.error("stopping the object store after a write failure", e);
         } finally {
             closed = true;
-            batch.forEach(this::refuse);
-            waiting.forEach(this::refuse);
-            watches.forEach(Watch::cutOff);
+            batch.forEach(this::reject);
+            queue.forEach(this::reject);
+            watches.forEach(Watch::terminate);
         }
     }
 
@@ -170,11 +170,11 @@ public final class ObjectStore implements AutoCloseable {
             watches.forEach(watch -> watch.offer(change));
         }
         uncommitted.clear();
-        watches.removeIf(Watch::isCutOff);
+        watches.removeIf(Watch::isTerminated);
     }
 
-    private void refuse(Work<?> work) {
-        work.answer().completeExceptionally(ApiError.unavailable("the API server is stopped"));
+    private void reject(Work<?> work) {
+        work.future().completeExceptionally(ApiError.unavailable("the API server is stopped"));
     }
 
     /** Stops the store thread. All acknowledged writes are durable. */
@@ -184,9 +184,9 @@ public final class ObjectStore implements AutoCloseable {
         try {
             if (!closed) {
                 // Wake the store thread with a no-op. An interrupt would close the file channel during a write.
-                waiting.put(new Work<>(Transaction::revision, new CompletableFuture<>(), new ArrayList<>(1)));
+                queue.put(new Work<>(Transaction::revision, new CompletableFuture<>(), new ArrayList<>(1)));
             }
-            owner.join();
+            storeThread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -194,7 +194,7 @@ public final class ObjectStore implements AutoCloseable {
     }
 
     /** The transaction of one task. Confined to the store thread. */
-    private final class Pass implements Transaction {
+    private final class StoreTransaction implements Transaction {
         @Override
         public Optional<ObjectNode> get(ObjectKey key) {
             return Optional.ofNullable(objects.get(key));

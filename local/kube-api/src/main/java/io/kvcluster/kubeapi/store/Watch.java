@@ -19,7 +19,7 @@ public final class Watch implements AutoCloseable {
     private final List<ObjectNode> initial;
     private final long revision;
     private final ObjectStore store;
-    private volatile boolean cutOff;
+    private volatile boolean terminated;
 
     Watch(ObjectStore store, String resource, List<ObjectNode> initial, long revision) {
         this.store = store;
@@ -47,27 +47,27 @@ public final class Watch implements AutoCloseable {
      * Returns whether no more changes will arrive, because the consumer fell behind or the watch or store was closed.
      */
     public boolean ended() {
-        return cutOff && queue.isEmpty();
+        return terminated && queue.isEmpty();
     }
 
     void offer(WatchEvent change) {
         boolean concerns = resource.isEmpty() || change.key().resource().equals(resource);
         if (concerns && !queue.offer(change)) {
-            cutOff = true;
+            terminated = true;
         }
     }
 
-    boolean isCutOff() {
-        return cutOff;
+    boolean isTerminated() {
+        return terminated;
     }
 
-    void cutOff() {
-        cutOff = true;
+    void terminate() {
+        terminated = true;
     }
 
     @Override
     public void close() {
-        cutOff = true;
-        store.forget(this);
+        terminated = true;
+        store.removeWatch(this);
     }
 }

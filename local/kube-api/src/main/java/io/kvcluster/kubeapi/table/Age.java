@@ -31,24 +31,24 @@ public final class Age {
             return seconds + "s";
         }
         if (minutes < 10) {
-            return two(minutes, "m", seconds % 60, "s");
+            return formatTwoUnits(minutes, "m", seconds % 60, "s");
         }
         if (hours < 3) {
             return minutes + "m";
         }
         if (hours < 8) {
-            return two(hours, "h", minutes % 60, "m");
+            return formatTwoUnits(hours, "h", minutes % 60, "m");
         }
         if (hours < 48) {
             return hours + "h";
         }
         if (days < 8) {
-            return two(days, "d", hours % 24, "h");
+            return formatTwoUnits(days, "d", hours % 24, "h");
         }
-        return days < 730 ? days + "d" : two(days / 365, "y", days % 365, "d");
+        return days < 730 ? days + "d" : formatTwoUnits(days / 365, "y", days % 365, "d");
     }
 
-    private static String two(long large, String largeUnit, long small, String smallUnit) {
+    private static String formatTwoUnits(long large, String largeUnit, long small, String smallUnit) {
         return large + largeUnit + (small == 0 ? "" : small + smallUnit);
     }
 }

@@ -10,19 +10,19 @@ import java.util.stream.StreamSupport;
 record Rule(JsonNode rule) {
     private static final String ANY = "*";
 
-    boolean concerns(ResourceKind kind, String subresource) {
+    boolean matches(ResourceKind kind, String subresource) {
         String scope = Json.text(rule, "scope");
-        return names("apiGroups", kind.group())
-                && names("apiVersions", kind.version())
+        return fieldMatches("apiGroups", kind.group())
+                && fieldMatches("apiVersions", kind.version())
                 && texts("resources").anyMatch(pattern -> covers(pattern, kind.plural(), subresource))
                 && (scope.isEmpty() || scope.equals(ANY) || scope.equals("Namespaced") == kind.namespaced());
     }
 
     boolean hasOperation(String operation) {
-        return names("operations", operation);
+        return fieldMatches("operations", operation);
     }
 
-    private boolean names(String field, String wanted) {
+    private boolean fieldMatches(String field, String wanted) {
         return texts(field).anyMatch(text -> text.equals(ANY) || text.equals(wanted));
     }
 

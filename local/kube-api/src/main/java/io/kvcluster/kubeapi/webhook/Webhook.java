@@ -17,14 +17,14 @@ import java.util.stream.StreamSupport;
 /** One webhook of a MutatingWebhookConfiguration. */
 final class Webhook {
     static final String REVIEW_VERSION = "admission.k8s.io/v1";
-    private static final int DEFAULT_SECONDS = 10;
+    private static final int DEFAULT_TIMEOUT_SECONDS = 10;
 
     private final String name;
     private final List<Rule> rules;
     private final LabelSelector namespaces;
     private final LabelSelector objects;
     private final boolean ignoresFailure;
-    private final Endpoint endpoint;
+    private final WebhookClient endpoint;
 
     Webhook(JsonNode webhook) {
         this.name = Json.text(webhook, "name");
@@ -34,22 +34,22 @@ final class Webhook {
         this.namespaces = LabelSelector.of(webhook.path("namespaceSelector"));
         this.objects = LabelSelector.of(webhook.path("objectSelector"));
         this.ignoresFailure = Json.text(webhook, "failurePolicy").equals("Ignore");
-        this.endpoint = new Endpoint(
+        this.endpoint = new WebhookClient(
                 Json.text(webhook, "clientConfig", "url"),
                 Json.text(webhook, "clientConfig", "caBundle"),
-                Duration.ofSeconds(webhook.path("timeoutSeconds").asInt(DEFAULT_SECONDS)));
+                Duration.ofSeconds(webhook.path("timeoutSeconds").asInt(DEFAULT_TIMEOUT_SECONDS)));
     }
 
-    boolean concerns(ResourceKind kind, String subresource) {
-        return rules.stream().anyMatch(rule -> rule.concerns(kind, subresource));
+    boolean hasRuleFor(ResourceKind kind, String subresource) {
+        return rules.stream().anyMatch(rule -> rule.matches(kind, subresource));
     }
 
-    boolean wants(Proposal proposal) {
+    boolean matches(AdmissionRequest request) {
         return rules.stream()
-                        .anyMatch(rule -> rule.concerns(proposal.kind(), proposal.subresource())
-                                && rule.hasOperation(proposal.operation()))
-                && (proposal.namespace().isMissingNode() || namespaces.test(proposal.namespace()))
-                && (objects.test(proposal.object()) || proposal.old() != null && objects.test(proposal.old()));
+                        .anyMatch(rule -> rule.matches(request.kind(), request.subresource())
+                                && rule.hasOperation(request.operation()))
+                && (request.namespace().isMissingNode() || namespaces.test(request.namespace()))
+                && (objects.test(request.object()) || request.old() != null && objects.test(request.old()));
     }
 
     /**
@@ -57,30 +57,30 @@ final class Webhook {
      *
      * @throws ApiError if the webhook denies the request, or the call fails and the failure policy is Fail
      */
-    ObjectNode review(Proposal proposal, String uid, Consumer<String> warnings) {
+    ObjectNode review(AdmissionRequest request, String uid, Consumer<String> warnings) {
         try {
-            JsonNode response = checked(endpoint.post(proposal.toReview(uid)), uid);
+            JsonNode response = validateResponse(endpoint.post(request.toReview(uid)), uid);
             response.path("warnings").forEach(warning -> warnings.accept(warning.asText()));
             if (!response.path("allowed").asBoolean(false)) {
                 throw ApiError.denied(name, response.path("status"));
             }
-            return response.hasNonNull("patch") ? patched(proposal, patch(response)) : proposal.object();
+            return response.hasNonNull("patch") ? patched(request, patch(response)) : request.object();
         } catch (CallFailedException e) {
             if (ignoresFailure) {
-                return proposal.object();
+                return request.object();
             }
             throw ApiError.internal("failed calling webhook \"" + name + "\": " + e.getMessage());
         }
     }
 
-    private static JsonNode checked(JsonNode review, String uid) throws CallFailedException {
+    private static JsonNode validateResponse(JsonNode review, String uid) throws CallFailedException {
         JsonNode response = review.path("response");
-        String its = Json.text(response, "uid");
+        String responseUid = Json.text(response, "uid");
         if (!response.isObject()) {
             throw invalid("webhook response was absent");
         }
-        if (!its.equals(uid)) {
-            throw invalid("expected response.uid=\"" + uid + "\", got \"" + its + "\"");
+        if (!responseUid.equals(uid)) {
+            throw invalid("expected response.uid=\"" + uid + "\", got \"" + responseUid + "\"");
         }
         if (!Json.text(review, "apiVersion").equals(REVIEW_VERSION)
                 || !Json.text(review, "kind").equals("AdmissionReview")) {
@@ -109,10 +109,10 @@ final class Webhook {
     }
 
     /** A patch that cannot be applied fails the request under either failure policy. */
-    private static ObjectNode patched(Proposal proposal, JsonNode patch) {
-        ApiError.About about = proposal.kind().about(Json.text(proposal.object(), "metadata", "name"));
+    private static ObjectNode patched(AdmissionRequest request, JsonNode patch) {
+        ApiError.Subject about = request.kind().subject(Json.text(request.object(), "metadata", "name"));
         try {
-            if (JsonPatches.apply(proposal.object(), patch, about) instanceof ObjectNode object) {
+            if (JsonPatches.apply(request.object(), patch, about) instanceof ObjectNode object) {
                 return object;
             }
             throw ApiError.badRequest("the result of the webhook's patch is not a JSON object");

@@ -15,7 +15,7 @@ public final class Webhooks {
      * API group of webhook configurations. Writes to it bypass webhooks; otherwise a failing webhook could never be
      * removed.
      */
-    private static final String OWN_GROUP = "admissionregistration.k8s.io";
+    private static final String EXEMPT_GROUP = "admissionregistration.k8s.io";
 
     private final List<Webhook> all;
 
@@ -33,8 +33,9 @@ public final class Webhooks {
     }
 
     /** Returns whether any webhook has a rule for this kind and subresource. */
-    public boolean concern(ResourceKind kind, String subresource) {
-        return !kind.group().equals(OWN_GROUP) && all.stream().anyMatch(webhook -> webhook.concerns(kind, subresource));
+    public boolean hasRuleFor(ResourceKind kind, String subresource) {
+        return !kind.group().equals(EXEMPT_GROUP)
+                && all.stream().anyMatch(webhook -> webhook.hasRuleFor(kind, subresource));
     }
 
     /**
@@ -44,13 +45,13 @@ public final class Webhooks {
      * @param uids supplies a new UID for each call
      * @throws ApiError if a webhook denies the request or a required call fails
      */
-    public ObjectNode review(Proposal proposal, Supplier<String> uids, Consumer<String> warnings) {
-        Proposal now = proposal;
+    public ObjectNode review(AdmissionRequest proposal, Supplier<String> uids, Consumer<String> warnings) {
+        AdmissionRequest current = proposal;
         for (Webhook webhook : all) {
-            if (webhook.wants(now)) {
-                now = now.with(webhook.review(now, uids.get(), warnings));
+            if (webhook.matches(current)) {
+                current = current.with(webhook.review(current, uids.get(), warnings));
             }
         }
-        return now.object();
+        return current.object();
     }
 }

@@ -12,7 +12,7 @@ public interface HlcObserver {
     boolean tryObserve(long hlc);
 
     /**
-     * Returns true if the timestamp is close to the corrected time or to an {@link #agreed agreed} timestamp, or would
+     * Returns true if the timestamp is close to the corrected time or to an {@link #recordAgreed agreed} timestamp, or would
      * not advance the clock.
      */
     boolean accepts(long hlc);
@@ -21,5 +21,5 @@ public interface HlcObserver {
      * Records a timestamp that a majority of the members has reached. Timestamps close to it are accepted regardless of
      * the wall clocks.
      */
-    void agreed(long hlc);
+    void recordAgreed(long hlc);
 }

@@ -1,8 +1,8 @@
 /**
  * Detects clock skew between this node and the other members, and limits its effect on HLC timestamps (ADR 25).
  *
- * <p>{@link io.kvcluster.node.peer.clock.ClockWatch} compares the local wall clock with the wall clocks in the peers'
- * heartbeats. It keeps {@link io.kvcluster.node.peer.clock.MembersClock}, the physical time source of the HLC, within
+ * <p>{@link io.kvcluster.node.peer.clock.ClockSkewMonitor} compares the local wall clock with the wall clocks in the peers'
+ * heartbeats. It keeps {@link io.kvcluster.node.peer.clock.CorrectedClock}, the physical time source of the HLC, within
  * 500 ms of the median, and publishes a {@link io.kvcluster.node.peer.clock.ClockReport}. A node whose clock is too far
  * from the median does not coordinate requests until the clocks agree again.
  *

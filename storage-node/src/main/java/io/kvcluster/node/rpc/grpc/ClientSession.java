@@ -9,11 +9,11 @@ import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestTracing;
-import io.kvcluster.node.rpc.Admission;
+import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ResponseMemory;
-import io.kvcluster.node.wire.RefusedException;
-import io.kvcluster.node.wire.Sessions;
+import io.kvcluster.node.wire.InvalidRequestException;
+import io.kvcluster.node.wire.SessionCodec;
 import io.kvcluster.proto.kv.SessionAnswer;
 import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
@@ -30,37 +30,37 @@ import java.util.function.Consumer;
  * The server side of one session stream. Responses are sent in completion order, batched per event-loop iteration. They
  * may be enqueued from any thread; all other code runs on the call's event loop.
  *
- * <p>Flow control: the session stops reading while {@link #WINDOW} requests await a response, or {@link #UNSENT_BYTES}
+ * <p>Flow control: the session stops reading while {@link #MAX_PENDING_REQUESTS} requests await a response, or {@link #MAX_UNSENT_BYTES}
  * of responses are queued. Above that size, or when the shared {@link ResponseMemory} is exhausted, read results are
  * replaced by OVERLOADED.
  */
 final class ClientSession extends ServerCall.Listener<SessionRequests> {
-    static final int WINDOW = 1_024;
-    static final long UNSENT_BYTES = 16L * 1024 * 1024;
+    static final int MAX_PENDING_REQUESTS = 1_024;
+    static final long MAX_UNSENT_BYTES = 16L * 1024 * 1024;
     private static final int MESSAGE_BYTES = 256 * 1024;
     /** Queued responses are passed to gRPC only while it buffers less than this. */
     private static final int READY_BYTES = 512 * 1024;
     /** Bytes that gRPC may buffer without being charged to the response budget. */
-    private static final int LITTLE = 32 * 1024;
+    private static final int UNCOUNTED_BYTES = 32 * 1024;
 
     private final ServerCall<SessionRequests, SessionAnswers> call;
     private final EventLoop eventLoop;
-    private final Admission admission;
+    private final AdmissionControl admission;
     private final ResponseMemory.Client memory;
     private final CommandHandler handler;
     private final Deadlines deadlines;
     private final RequestTracing tracing;
     private final Consumer<ClientSession> onEnd;
 
-    private final ConcurrentLinkedQueue<SessionAnswer> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger open = new AtomicInteger();
-    private final AtomicLong unsent = new AtomicLong();
-    private final AtomicBoolean awake = new AtomicBoolean();
+    private final ConcurrentLinkedQueue<SessionAnswer> queuedResponses = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger pendingRequests = new AtomicInteger();
+    private final AtomicLong unsentBytes = new AtomicLong();
+    private final AtomicBoolean flushPending = new AtomicBoolean();
 
     /** Response bytes passed to gRPC that it may still be buffering. */
-    private long handed;
+    private long transportBytes;
     /** The call's current onReady threshold, in bytes. */
-    private int readyBelow;
+    private int readyThresholdBytes;
 
     private boolean reading;
     private boolean closing;
@@ -70,7 +70,7 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     ClientSession(
             ServerCall<SessionRequests, SessionAnswers> call,
             EventLoop eventLoop,
-            Admission admission,
+            AdmissionControl admission,
             ResponseMemory.Client memory,
             CommandHandler handler,
             Deadlines deadlines,
@@ -88,9 +88,9 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
 
     /** Starts the session after it has been admitted. */
     void begin() {
-        readyBelow(READY_BYTES);
+        setReadyThreshold(READY_BYTES);
         call.sendHeaders(new Metadata());
-        readOn();
+        maybeRequestMore();
     }
 
     /** Signals the client to half-close. The call completes once every request has a response. Thread-safe. */
@@ -108,19 +108,22 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     @Override
     public void onMessage(SessionRequests message) {
         reading = false;
-        open.addAndGet(message.getRequestsCount());
+        pendingRequests.addAndGet(message.getRequestsCount());
         for (SessionRequest request : message.getRequestsList()) {
-            if (tracing.on()) {
+            if (tracing.isEnabled()) {
                 tracing.continueTrace(request.getTraceparent(), () -> start(request));
             } else {
                 start(request);
             }
         }
-        readOn();
+        maybeRequestMore();
     }
 
-    private void readOn() {
-        if (!reading && !halfClosed && open.get() < WINDOW && unsent.get() < UNSENT_BYTES) {
+    private void maybeRequestMore() {
+        if (!reading
+                && !halfClosed
+                && pendingRequests.get() < MAX_PENDING_REQUESTS
+                && unsentBytes.get() < MAX_UNSENT_BYTES) {
             reading = true;
             call.request(1);
         }
@@ -128,40 +131,41 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
 
     private void start(SessionRequest request) {
         long id = request.getId();
-        Admission.Verdict verdict = admission.enter();
-        if (verdict != Admission.Verdict.ADMITTED) {
-            answer(refused(id, verdict));
+        AdmissionControl.Decision verdict = admission.tryAdmit();
+        if (verdict != AdmissionControl.Decision.ADMITTED) {
+            enqueueResponse(rejection(id, verdict));
             return;
         }
-        long bytes = Sessions.size(request);
-        if (!admission.take(bytes)) {
-            admission.leave(0);
-            answer(refused(id, Admission.Verdict.OVERLOADED));
+        long bytes = SessionCodec.size(request);
+        if (!admission.tryReserveBytes(bytes)) {
+            admission.release(0);
+            enqueueResponse(rejection(id, AdmissionControl.Decision.OVERLOADED));
             return;
         }
         try {
-            Command command = Sessions.decode(request, deadline(request));
-            long callerEpoch = Sessions.callerEpoch(request);
+            Command command = SessionCodec.decode(request, deadline(request));
+            long callerEpoch = SessionCodec.callerEpoch(request);
             boolean read = command instanceof Command.Get;
             handler.handle(command, outcome -> {
-                admission.leave(bytes);
-                answer(Sessions.encode(id, outcome, callerEpoch, read));
+                admission.release(bytes);
+                enqueueResponse(SessionCodec.encode(id, outcome, callerEpoch, read));
             });
-        } catch (RefusedException wrong) {
-            admission.leave(bytes);
-            answer(Sessions.refusal(id, wrong));
+        } catch (InvalidRequestException invalid) {
+            admission.release(bytes);
+            enqueueResponse(SessionCodec.refusal(id, invalid));
         }
     }
 
     private long deadline(SessionRequest request) {
         return request.getDeadlineMillis() == 0
-                ? deadlines.standard()
-                : deadlines.within(TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getDeadlineMillis())));
+                ? deadlines.defaultDeadline()
+                : deadlines.fromTimeout(
+                        TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getDeadlineMillis())));
     }
 
-    private static SessionAnswer refused(long id, Admission.Verdict verdict) {
-        boolean closed = verdict == Admission.Verdict.CLOSED;
-        return Sessions.encode(
+    private static SessionAnswer rejection(long id, AdmissionControl.Decision verdict) {
+        boolean closed = verdict == AdmissionControl.Decision.CLOSED;
+        return SessionCodec.encode(
                 id,
                 new Outcome.NotApplied(
                         closed ? Reason.SHUTTING_DOWN : Reason.OVERLOADED,
@@ -174,17 +178,18 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     // --- responses ---
 
     /** Enqueues a response. Thread-safe. */
-    private void answer(SessionAnswer answer) {
-        SessionAnswer kept = answer;
-        if (answer.hasGot() && (unsent.get() >= UNSENT_BYTES || !memory.take(answer.getSerializedSize()))) {
-            kept = refused(answer.getId(), Admission.Verdict.OVERLOADED);
+    private void enqueueResponse(SessionAnswer answer) {
+        SessionAnswer response = answer;
+        if (answer.hasGot()
+                && (unsentBytes.get() >= MAX_UNSENT_BYTES || !memory.tryReserve(answer.getSerializedSize()))) {
+            response = rejection(answer.getId(), AdmissionControl.Decision.OVERLOADED);
         }
-        if (!kept.hasGot()) {
-            memory.takeAnyway(kept.getSerializedSize());
+        if (!response.hasGot()) {
+            memory.forceReserve(response.getSerializedSize());
         }
-        unsent.addAndGet(kept.getSerializedSize());
-        waiting.add(kept);
-        if (!awake.get() && awake.compareAndSet(false, true)) {
+        unsentBytes.addAndGet(response.getSerializedSize());
+        queuedResponses.add(response);
+        if (!flushPending.get() && flushPending.compareAndSet(false, true)) {
             execute(this::flush);
         }
     }
@@ -196,54 +201,54 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
 
     private void flush() {
         do {
-            while (!waiting.isEmpty()) {
+            while (!queuedResponses.isEmpty()) {
                 if (ended) {
-                    drop();
+                    dropQueuedResponses();
                 } else if (isReadyBelow(READY_BYTES)) {
-                    call.sendMessage(next());
+                    call.sendMessage(nextResponseBatch());
                 } else {
                     return; // the flush stays pending; onReady or call completion resumes it
                 }
             }
             if (ended) {
-                taken(0);
-            } else if (handed > 0) {
-                isReadyBelow(LITTLE); // if gRPC is not ready, onReady flushes again
+                releaseDelivered(0);
+            } else if (transportBytes > 0) {
+                isReadyBelow(UNCOUNTED_BYTES); // if gRPC is not ready, onReady flushes again
             }
-            awake.set(false);
-        } while (!waiting.isEmpty() && awake.compareAndSet(false, true));
-        readOn();
-        finish();
+            flushPending.set(false);
+        } while (!queuedResponses.isEmpty() && flushPending.compareAndSet(false, true));
+        maybeRequestMore();
+        closeIfDrained();
     }
 
     /** Returns true if gRPC buffers less than the given size, and then releases the memory of the delivered bytes. */
     private boolean isReadyBelow(int bytes) {
-        if (readyBelow != bytes) {
-            readyBelow(bytes);
+        if (readyThresholdBytes != bytes) {
+            setReadyThreshold(bytes);
         }
         if (!call.isReady()) {
             return false;
         }
-        taken(bytes == LITTLE ? 0 : Math.min(handed, bytes));
+        releaseDelivered(bytes == UNCOUNTED_BYTES ? 0 : Math.min(transportBytes, bytes));
         return true;
     }
 
-    private void readyBelow(int bytes) {
-        readyBelow = bytes;
+    private void setReadyThreshold(int bytes) {
+        readyThresholdBytes = bytes;
         call.setOnReadyThreshold(bytes);
     }
 
-    private void taken(long left) {
-        memory.release(handed - left);
-        handed = left;
+    private void releaseDelivered(long bufferedBytes) {
+        memory.release(transportBytes - bufferedBytes);
+        transportBytes = bufferedBytes;
     }
 
-    private SessionAnswers next() {
+    private SessionAnswers nextResponseBatch() {
         SessionAnswers.Builder message = SessionAnswers.newBuilder();
         long bytes = 0;
         int count = 0;
         while (bytes < MESSAGE_BYTES) {
-            SessionAnswer answer = waiting.poll();
+            SessionAnswer answer = queuedResponses.poll();
             if (answer == null) {
                 break;
             }
@@ -251,16 +256,16 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
             count++;
             message.addAnswers(answer);
         }
-        open.addAndGet(-count);
-        unsent.addAndGet(-bytes);
-        handed += bytes;
+        pendingRequests.addAndGet(-count);
+        unsentBytes.addAndGet(-bytes);
+        transportBytes += bytes;
         return message.build();
     }
 
-    private void drop() {
-        for (SessionAnswer answer = waiting.poll(); answer != null; answer = waiting.poll()) {
-            open.decrementAndGet();
-            unsent.addAndGet(-answer.getSerializedSize());
+    private void dropQueuedResponses() {
+        for (SessionAnswer answer = queuedResponses.poll(); answer != null; answer = queuedResponses.poll()) {
+            pendingRequests.decrementAndGet();
+            unsentBytes.addAndGet(-answer.getSerializedSize());
             memory.release(answer.getSerializedSize());
         }
     }
@@ -270,11 +275,11 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     @Override
     public void onHalfClose() {
         halfClosed = true;
-        finish();
+        closeIfDrained();
     }
 
-    private void finish() {
-        if (halfClosed && !ended && open.get() == 0) {
+    private void closeIfDrained() {
+        if (halfClosed && !ended && pendingRequests.get() == 0) {
             ended = true;
             call.close(Status.OK, new Metadata());
         }
@@ -282,15 +287,15 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
 
     @Override
     public void onCancel() {
-        over();
+        onCallClosed();
     }
 
     @Override
     public void onComplete() {
-        over();
+        onCallClosed();
     }
 
-    private void over() {
+    private void onCallClosed() {
         ended = true;
         onEnd.accept(this);
         flush();

@@ -28,7 +28,7 @@ final class GrpcCluster extends ClusterServiceGrpc.ClusterServiceImplBase {
 
     @Override
     public void getRing(GetRingRequest request, StreamObserver<GetRingResponse> client) {
-        answer(
+        respond(
                 cluster.ring()
                         .map(ring -> ClientRing.of(ring, request.getIncludeRecovery()))
                         .map(ring -> GetRingResponse.newBuilder().setRing(ring).build()),
@@ -42,15 +42,15 @@ final class GrpcCluster extends ClusterServiceGrpc.ClusterServiceImplBase {
                 .setRingEpoch(cluster.ring().map(RingTable::getEpoch).orElse(0L))
                 .setAsked(info.name())
                 .build();
-        answer(Optional.of(nodes), client);
+        respond(Optional.of(nodes), client);
     }
 
     @Override
     public void getMapping(GetMappingRequest request, StreamObserver<GetMappingResponse> client) {
-        answer(cluster.mapping(RequestRules.key(request.getKey().toByteArray())), client);
+        respond(cluster.mapping(RequestRules.key(request.getKey().toByteArray())), client);
     }
 
-    private static <A> void answer(Optional<A> answer, StreamObserver<A> client) {
+    private static <A> void respond(Optional<A> answer, StreamObserver<A> client) {
         if (answer.isEmpty()) {
             client.onError(GrpcProblems.exception(Problem.noRing()));
             return;

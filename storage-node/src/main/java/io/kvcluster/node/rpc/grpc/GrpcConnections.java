@@ -23,22 +23,22 @@ final class GrpcConnections extends ServerTransportFilter {
     private record Accepted(SocketAddress address, ResponseMemory.Client client) {}
 
     private final ResponseMemory memory;
-    private final ResponseMemory.Client unknown;
+    private final ResponseMemory.Client fallbackClient;
     private final Queue<Accepted> connections = new ConcurrentLinkedQueue<>();
 
     GrpcConnections(ResponseMemory memory) {
         this.memory = memory;
-        this.unknown = memory.client(() -> {});
+        this.fallbackClient = memory.registerClient(() -> {});
     }
 
     /** Creates a server channel that registers each accepted connection. */
-    ServerChannel listening(Class<? extends ServerChannel> type) {
+    ServerChannel newServerChannel(Class<? extends ServerChannel> type) {
         ServerChannel channel = new ReflectiveChannelFactory<ServerChannel>(type).newChannel();
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext context, Object accepted) {
                 if (accepted instanceof Channel connection) {
-                    remember(connection);
+                    register(connection);
                 }
                 context.fireChannelRead(accepted);
             }
@@ -46,21 +46,21 @@ final class GrpcConnections extends ServerTransportFilter {
         return channel;
     }
 
-    private void remember(Channel connection) {
+    private void register(Channel connection) {
         SocketAddress address = connection.remoteAddress();
         if (address == null) {
             return; // already disconnected
         }
-        Accepted accepted = new Accepted(address, memory.client(() -> end(connection)));
+        Accepted accepted = new Accepted(address, memory.registerClient(() -> forceClose(connection)));
         connections.add(accepted);
         connection.closeFuture().addListener(_ -> {
             connections.remove(accepted);
-            accepted.client().leave();
+            accepted.client().unregister();
         });
     }
 
     /** Closes the connection immediately, bypassing the gRPC handler, which would wait for open calls. */
-    private static void end(Channel connection) {
+    private static void forceClose(Channel connection) {
         ChannelHandlerContext nearest = connection.pipeline().firstContext();
         if (nearest == null) {
             connection.close();
@@ -82,8 +82,8 @@ final class GrpcConnections extends ServerTransportFilter {
     }
 
     /** Returns the memory account of the connection that a call belongs to. */
-    ResponseMemory.Client client(Attributes ofCall) {
-        ResponseMemory.Client client = ofCall.get(CLIENT);
-        return client == null ? unknown : client;
+    ResponseMemory.Client client(Attributes callAttributes) {
+        ResponseMemory.Client client = callAttributes.get(CLIENT);
+        return client == null ? fallbackClient : client;
     }
 }

@@ -32,7 +32,7 @@ final class GrpcHealth extends HealthGrpc.HealthImplBase {
 
     /** Updates the status, and notifies watchers if it changed. */
     void refresh() {
-        ServingStatus status = health.now().ready() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        ServingStatus status = health.current().ready() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         statuses.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
         statuses.setStatus(KvServiceGrpc.SERVICE_NAME, status);
     }

@@ -11,12 +11,12 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.rpc.BatchRun;
+import io.kvcluster.node.rpc.BatchExecution;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.Problem;
-import io.kvcluster.node.wire.Answers;
+import io.kvcluster.node.wire.RequestCodec;
 import io.kvcluster.node.wire.RequestRules;
-import io.kvcluster.node.wire.Requests;
+import io.kvcluster.node.wire.ResponseCodec;
 import io.kvcluster.proto.kv.BatchRequest;
 import io.kvcluster.proto.kv.BatchResponse;
 import io.kvcluster.proto.kv.BatchResult;
@@ -36,7 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Implements the unary methods of KvService. Runs on transport threads and must not block. {@link GrpcGate} converts
+ * Implements the unary methods of KvService. Runs on transport threads and must not block. {@link AdmissionInterceptor} converts
  * exceptions to error responses.
  */
 final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
@@ -54,26 +54,26 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> client) {
-        Command.Get get = Requests.decode(request, deadline(), false);
-        handler.handle(get, outcome -> read(outcome, request.getRingEpoch(), client));
+        Command.Get get = RequestCodec.decode(request, deadline(), false);
+        handler.handle(get, outcome -> respondToRead(outcome, request.getRingEpoch(), client));
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<WriteResponse> client) {
-        Command.Put put = Requests.decode(request, deadline(), false);
-        handler.handle(put, outcome -> written(outcome, request.getRingEpoch(), client));
+        Command.Put put = RequestCodec.decode(request, deadline(), false);
+        handler.handle(put, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<WriteResponse> client) {
-        Command.Delete delete = Requests.decode(request, deadline(), false);
-        handler.handle(delete, outcome -> written(outcome, request.getRingEpoch(), client));
+        Command.Delete delete = RequestCodec.decode(request, deadline(), false);
+        handler.handle(delete, outcome -> respondToWrite(outcome, request.getRingEpoch(), client));
     }
 
     @Override
     public void batch(BatchRequest request, StreamObserver<BatchResponse> client) {
-        List<Command> commands = Requests.decode(request, deadline());
-        BatchRun.start(handler, commands, outcomes -> {
+        List<Command> commands = RequestCodec.decode(request, deadline());
+        BatchExecution.start(handler, commands, outcomes -> {
             BatchResponse.Builder response = BatchResponse.newBuilder();
             outcomes.forEach(outcome -> response.addResults(result(outcome, request.getRingEpoch())));
             client.onNext(response.build());
@@ -83,20 +83,20 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
 
     @Override
     public void listKeys(ListKeysRequest request, StreamObserver<ListKeysResponse> client) {
-        KeyLister.Question question = new KeyLister.Question(
+        KeyLister.Query query = new KeyLister.Query(
                 RequestRules.partition("partition", request.getPartition()),
                 after(request.getAfter()),
                 RequestRules.keysPerPage("limit", Integer.toUnsignedLong(request.getLimit())),
                 request.getStoredRecords());
-        keys.list(question, answer -> {
+        keys.list(query, answer -> {
             switch (answer) {
-                case KeyLister.Answer.Page page -> complete(client, encode(page));
-                case KeyLister.Answer.Refused refused -> fail(client, Problem.of(refused.why()));
+                case KeyLister.Result.Page page -> complete(client, encode(page));
+                case KeyLister.Result.Refused refused -> fail(client, Problem.of(refused.error()));
             }
         });
     }
 
-    private static ListKeysResponse encode(KeyLister.Answer.Page page) {
+    private static ListKeysResponse encode(KeyLister.Result.Page page) {
         ListKeysResponse.Builder response = ListKeysResponse.newBuilder()
                 .setLast(page.last())
                 .setRingEpoch(page.ringEpoch())
@@ -118,7 +118,7 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                 .setUnappliedVersion(record.unappliedVersion());
         Outcome.Version value = record.value();
         if (value != null) {
-            encoded.setValue(UnsafeByteOperations.unsafeWrap(value.holder(), value.start(), value.bytes()))
+            encoded.setValue(UnsafeByteOperations.unsafeWrap(value.buffer(), value.offset(), value.length()))
                     .setExpiresAtMillis(value.expiresAtMillis());
         }
         return encoded.build();
@@ -127,21 +127,21 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
     @Override
     public void findKeys(FindKeysRequest request, StreamObserver<FindKeysResponse> client) {
         RequestRules.requestId("request_id", request.getRequestId());
-        KeyFinder.Question question = new KeyFinder.Question(
+        KeyFinder.Query query = new KeyFinder.Query(
                 RequestRules.prefix("prefix", request.getPrefix().toByteArray()),
                 after(request.getAfter()),
                 RequestRules.keysPerPage("limit", Integer.toUnsignedLong(request.getLimit())),
                 deadline());
-        finder.find(question, answer -> {
+        finder.find(query, answer -> {
             switch (answer) {
-                case KeyFinder.Answer.Page page -> {
+                case KeyFinder.Result.Page page -> {
                     FindKeysResponse.Builder response =
                             FindKeysResponse.newBuilder().setRingEpoch(page.ringEpoch());
                     page.keys().forEach(key -> response.addKeys(UnsafeByteOperations.unsafeWrap(key.bytes())));
                     page.next().ifPresent(next -> response.setNext(UnsafeByteOperations.unsafeWrap(next.bytes())));
                     complete(client, response.build());
                 }
-                case KeyFinder.Answer.Refused refused -> fail(client, Problem.of(refused.why()));
+                case KeyFinder.Result.Refused refused -> fail(client, Problem.of(refused.error()));
             }
         });
     }
@@ -152,15 +152,17 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
 
     private long deadline() {
         Deadline deadline = Context.current().getDeadline();
-        return deadline == null ? deadlines.standard() : deadlines.within(deadline.timeRemaining(TimeUnit.NANOSECONDS));
+        return deadline == null
+                ? deadlines.defaultDeadline()
+                : deadlines.fromTimeout(deadline.timeRemaining(TimeUnit.NANOSECONDS));
     }
 
-    private static void read(Outcome outcome, long callerEpoch, StreamObserver<GetResponse> client) {
+    private static void respondToRead(Outcome outcome, long callerEpoch, StreamObserver<GetResponse> client) {
         switch (outcome) {
             case Outcome.Read read ->
-                Answers.shown(read)
+                ResponseCodec.newestLiveVersion(read)
                         .ifPresentOrElse(
-                                shown -> complete(client, Answers.encode(read, shown, callerEpoch)),
+                                shown -> complete(client, ResponseCodec.encode(read, shown, callerEpoch)),
                                 () -> fail(client, Problem.notFound(read, callerEpoch)));
             case Outcome.NotApplied refused -> fail(client, Problem.of(refused));
             case Outcome.Unknown unknown -> fail(client, Problem.of(unknown, false));
@@ -168,9 +170,9 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
         }
     }
 
-    private static void written(Outcome outcome, long callerEpoch, StreamObserver<WriteResponse> client) {
+    private static void respondToWrite(Outcome outcome, long callerEpoch, StreamObserver<WriteResponse> client) {
         switch (outcome) {
-            case Outcome.Applied applied -> complete(client, Answers.encode(applied, callerEpoch));
+            case Outcome.Applied applied -> complete(client, ResponseCodec.encode(applied, callerEpoch));
             case Outcome.NotApplied refused -> fail(client, Problem.of(refused));
             case Outcome.Unknown unknown -> fail(client, Problem.of(unknown, true));
             case Outcome.Read _ -> fail(client, Problem.internal(true));
@@ -181,16 +183,16 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
         BatchResult.Builder result = BatchResult.newBuilder();
         return switch (outcome) {
             case Outcome.Applied applied ->
-                result.setWritten(Answers.encode(applied, callerEpoch)).build();
+                result.setWritten(ResponseCodec.encode(applied, callerEpoch)).build();
             case Outcome.Read read ->
-                Answers.shown(read)
-                        .map(shown -> result.setGot(Answers.encode(read, shown, callerEpoch)))
-                        .orElseGet(() -> result.setFailure(Answers.notFound(read, callerEpoch)))
+                ResponseCodec.newestLiveVersion(read)
+                        .map(shown -> result.setGot(ResponseCodec.encode(read, shown, callerEpoch)))
+                        .orElseGet(() -> result.setFailure(ResponseCodec.notFound(read, callerEpoch)))
                         .build();
             case Outcome.NotApplied refused ->
-                result.setFailure(Answers.encode(refused)).build();
+                result.setFailure(ResponseCodec.encode(refused)).build();
             case Outcome.Unknown unknown ->
-                result.setFailure(Answers.encode(unknown)).build();
+                result.setFailure(ResponseCodec.encode(unknown)).build();
         };
     }
 

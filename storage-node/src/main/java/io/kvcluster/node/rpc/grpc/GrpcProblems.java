@@ -28,11 +28,11 @@ final class GrpcProblems {
     }
 
     /** Returns the status and trailers, for code that closes a call directly. */
-    static Closing closing(Problem problem) {
+    static StatusAndTrailers toStatusAndTrailers(Problem problem) {
         StatusException exception = exception(problem);
         Metadata trailers = exception.getTrailers();
-        return new Closing(exception.getStatus(), trailers == null ? new Metadata() : trailers);
+        return new StatusAndTrailers(exception.getStatus(), trailers == null ? new Metadata() : trailers);
     }
 
-    record Closing(Status status, Metadata trailers) {}
+    record StatusAndTrailers(Status status, Metadata trailers) {}
 }

@@ -76,7 +76,7 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
                             value,
                             rule,
                             "method is \"" + value + "\", but must be " + rule)
-                    .refused();
+                    .toException();
         }
         List<NodeView> members = cluster.nodes();
         Optional<NodeView> member = members.stream()
@@ -90,7 +90,7 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
             Response response = new Response(member.get().getName(), client);
             Runnable call = Context.current()
                     .wrap(() -> ClientCalls.asyncUnaryCall(
-                            channels.to(member.get(), members)
+                            channels.channelTo(member.get(), members)
                                     .newCall(
                                             method,
                                             CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)),
@@ -126,7 +126,7 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
 
     private static StatusException unreachable(String message) {
         return GrpcProblems.exception(
-                new Problem(Reason.PEER_LOST, Problem.Effect.READ_UNANSWERED, true, message, Map.of()));
+                new Problem(Reason.PEER_LOST, Problem.Effect.READ_INCOMPLETE, true, message, Map.of()));
     }
 
     private static MethodDescriptor<ByteString, ByteString> serialized(MethodDescriptor<?, ?> method) {

@@ -21,9 +21,10 @@ final class GrpcRepair extends RepairServiceGrpc.RepairServiceImplBase {
 
     @Override
     public void startRepair(RepairRequest request, StreamObserver<RepairResponse> client) {
-        RepairResponse response = repairs.ask(request);
+        RepairResponse response = repairs.startRepair(request);
         if (!response.getRefused().isEmpty()) {
-            throw new InvalidRequest(Reason.INVALID_PARAMETER, "partitions", "", "", response.getRefused()).refused();
+            throw new InvalidRequest(Reason.INVALID_PARAMETER, "partitions", "", "", response.getRefused())
+                    .toException();
         }
         client.onNext(response);
         client.onCompleted();
@@ -33,7 +34,7 @@ final class GrpcRepair extends RepairServiceGrpc.RepairServiceImplBase {
     public void getRepair(GetRepairRequest request, StreamObserver<GetRepairResponse> client) {
         // With a cancel handler, gRPC drops a response to a cancelled call instead of throwing on the event loop.
         ((ServerCallStreamObserver<GetRepairResponse>) client).setOnCancelHandler(() -> {});
-        repairs.tell(request, response -> {
+        repairs.getRepair(request, response -> {
             client.onNext(response);
             client.onCompleted();
         });

@@ -9,7 +9,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.RequestTracing;
-import io.kvcluster.node.rpc.Admission;
+import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.seams.EventLoops;
@@ -24,7 +24,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
     private static final MethodDescriptor<SessionRequests, SessionAnswers> SESSION =
             StreamMarshaller.of(KvServiceGrpc.getSessionMethod());
 
-    private final Admission admission;
+    private final AdmissionControl admission;
     private final GrpcConnections connections;
     private final CommandHandler handler;
     private final Deadlines deadlines;
@@ -34,7 +34,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
     private volatile boolean closed;
 
     GrpcSessions(
-            Admission admission,
+            AdmissionControl admission,
             GrpcConnections connections,
             CommandHandler handler,
             Deadlines deadlines,
@@ -49,7 +49,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
     }
 
     /** Returns the service with its Session method bound to this handler, which admits each request individually. */
-    ServerServiceDefinition within(ServerServiceDefinition guarded) {
+    ServerServiceDefinition bindInto(ServerServiceDefinition guarded) {
         ServiceDescriptor described = guarded.getServiceDescriptor();
         String session = SESSION.getFullMethodName();
         ServiceDescriptor.Builder descriptor =
@@ -70,10 +70,10 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
     @Override
     public ServerCall.Listener<SessionRequests> startCall(
             ServerCall<SessionRequests, SessionAnswers> call, Metadata headers) {
-        Admission.Verdict verdict = admission.enter();
-        if (verdict != Admission.Verdict.ADMITTED) {
-            GrpcProblems.Closing closing = GrpcProblems.closing(
-                    verdict == Admission.Verdict.CLOSED
+        AdmissionControl.Decision verdict = admission.tryAdmit();
+        if (verdict != AdmissionControl.Decision.ADMITTED) {
+            GrpcProblems.StatusAndTrailers closing = GrpcProblems.toStatusAndTrailers(
+                    verdict == AdmissionControl.Decision.CLOSED
                             ? Problem.shuttingDown()
                             : Problem.overloaded("this node has too many requests in flight"));
             call.close(closing.status(), closing.trailers());
@@ -87,7 +87,7 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
                 handler,
                 deadlines,
                 tracing,
-                this::ended);
+                this::onSessionClosed);
         sessions.add(session);
         session.begin();
         if (closed) {
@@ -96,9 +96,9 @@ final class GrpcSessions implements ServerCallHandler<SessionRequests, SessionAn
         return session;
     }
 
-    private void ended(ClientSession session) {
+    private void onSessionClosed(ClientSession session) {
         if (sessions.remove(session)) {
-            admission.leave(0);
+            admission.release(0);
         }
     }
 

@@ -36,7 +36,7 @@ final class MemberChannels {
      * Returns the channel to a member. Opening one also closes the channels to addresses that are no longer in {@code
      * members}.
      */
-    ManagedChannel to(NodeView member, List<NodeView> members) {
+    ManagedChannel channelTo(NodeView member, List<NodeView> members) {
         if (!byHost.containsKey(member.getAddress())) {
             Set<String> unused = new HashSet<>(byHost.keySet());
             members.forEach(each -> unused.remove(each.getAddress()));

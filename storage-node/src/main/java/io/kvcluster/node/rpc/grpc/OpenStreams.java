@@ -69,7 +69,7 @@ final class OpenStreams implements ServerInterceptor {
         }
 
         void shutDown() {
-            GrpcProblems.Closing closing = GrpcProblems.closing(Problem.shuttingDown());
+            GrpcProblems.StatusAndTrailers closing = GrpcProblems.toStatusAndTrailers(Problem.shuttingDown());
             close(closing.status(), closing.trailers());
         }
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 record AcceptHeader(List<Range> ranges) {
     record Range(String type, String subtype, double quality) {
         /** Returns 2 for an exact match, 1 for a subtype wildcard, 0 for a full wildcard and -1 for no match. */
-        int fit(String otherType, String otherSubtype) {
+        int specificity(String otherType, String otherSubtype) {
             if (type.equals("*")) {
                 return subtype.equals("*") ? 0 : -1;
             }
@@ -36,7 +36,7 @@ record AcceptHeader(List<Range> ranges) {
         int best = -1;
         double quality = 0;
         for (Range range : ranges) {
-            int fit = range.fit(type, subtype);
+            int fit = range.specificity(type, subtype);
             if (fit > best) {
                 best = fit;
                 quality = range.quality();

@@ -16,7 +16,7 @@ record EntityTags(List<Tag> tags) {
     /** @param version empty if the tag is not a version, so that it matches nothing */
     record Tag(boolean weak, OptionalLong version) {}
 
-    /** @throws io.kvcluster.node.wire.RefusedException if the text is not a list of at least one tag */
+    /** @throws io.kvcluster.node.wire.InvalidRequestException if the text is not a list of at least one tag */
     static EntityTags parse(String header, String text) {
         List<Tag> tags = new ArrayList<>();
         int end = 0;

@@ -10,9 +10,9 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.RpcLimits;
-import io.kvcluster.node.wire.Answers;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RequestRules;
+import io.kvcluster.node.wire.ResponseCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,13 +20,13 @@ import java.util.Optional;
 
 /** Handles /batch. The operations are independent, and each has its own result. */
 final class HttpBatch {
-    private static final List<String> PARAMETERS = HttpParameters.ofOperations();
-    private static final List<String> MEMBERS = List.of("operations");
-    private static final List<String> PUT_MEMBERS =
-            List.of("type", "key", "keyEncoding", "value", "encoding", "context", "ttl", HttpCondition.MEMBER);
-    private static final List<String> DELETE_MEMBERS =
-            List.of("type", "key", "keyEncoding", "context", HttpCondition.MEMBER);
-    private static final List<String> GET_MEMBERS = List.of("type", "key", "keyEncoding");
+    private static final List<String> PARAMETERS = HttpParameters.withCommonParameters();
+    private static final List<String> FIELDS = List.of("operations");
+    private static final List<String> PUT_FIELDS =
+            List.of("type", "key", "keyEncoding", "value", "encoding", "context", "ttl", HttpCondition.JSON_FIELD);
+    private static final List<String> DELETE_FIELDS =
+            List.of("type", "key", "keyEncoding", "context", HttpCondition.JSON_FIELD);
+    private static final List<String> GET_FIELDS = List.of("type", "key", "keyEncoding");
 
     private final HttpOperations operations;
     private final DeleteWarning deleteWarning;
@@ -36,13 +36,13 @@ final class HttpBatch {
         this.operations = operations;
     }
 
-    HttpAnswer post(HttpCall call) {
+    HttpReply post(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(PARAMETERS);
-        HttpCondition.refuseOfBatch(call);
+        HttpCondition.rejectConditionalHeaders(call);
         RequestContext context = HttpParameters.context(call, query);
-        call.refusePart();
+        call.rejectContentRange();
         byte[] body = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
-        ArrayNode given = operations(HttpJson.object(call.mediaType().text(body), MEMBERS));
+        ArrayNode given = operations(HttpJson.object(call.mediaType().text(body), FIELDS));
         RequestRules.batchOperations(given.size());
         List<Command> commands = new ArrayList<>(given.size());
         for (int i = 0; i < given.size(); i++) {
@@ -53,7 +53,7 @@ final class HttpBatch {
         long read = outcomes.stream()
                 .mapToLong(outcome -> outcome instanceof Outcome.Read some ? HttpOperations.bytes(some) : 0)
                 .sum();
-        return operations.answer(read, () -> answer(commands, outcomes));
+        return operations.buildResponse(read, () -> buildResponse(commands, outcomes));
     }
 
     private static ArrayNode operations(ObjectNode body) {
@@ -63,44 +63,46 @@ final class HttpBatch {
         throw HttpJson.invalid("body.operations", "", "an array", "body.operations is missing or is not an array");
     }
 
-    private static Command command(String at, JsonNode node, RequestContext context) {
-        ObjectNode any = HttpJson.object(at, node, PUT_MEMBERS);
-        String type = HttpJson.requiredText(at, any, "type");
+    private static Command command(String jsonPath, JsonNode node, RequestContext context) {
+        ObjectNode any = HttpJson.object(jsonPath, node, PUT_FIELDS);
+        String type = HttpJson.requiredText(jsonPath, any, "type");
         return switch (type.toUpperCase(Locale.ROOT)) {
             case "GET" -> {
-                ObjectNode get = HttpJson.object(at, node, GET_MEMBERS);
-                yield new Command.Get(key(at, get), context);
+                ObjectNode get = HttpJson.object(jsonPath, node, GET_FIELDS);
+                yield new Command.Get(key(jsonPath, get), context);
             }
             case "PUT" -> {
-                byte[] value = HttpKv.value(at, at + ".value", any);
-                long ttl = HttpParameters.ttlMillis(at + ".ttl", HttpJson.text(at, any, "ttl"));
-                RequestContext its = context.under(HttpCondition.of(at, any));
-                yield new Command.Put(key(at, any), value, contextToken(at, any), ttl, its);
+                byte[] value = HttpKv.value(jsonPath, jsonPath + ".value", any);
+                long ttl = HttpParameters.ttlMillis(jsonPath + ".ttl", HttpJson.text(jsonPath, any, "ttl"));
+                RequestContext operationContext = context.withCondition(HttpCondition.of(jsonPath, any));
+                yield new Command.Put(key(jsonPath, any), value, contextToken(jsonPath, any), ttl, operationContext);
             }
             case "DELETE" -> {
-                ObjectNode delete = HttpJson.object(at, node, DELETE_MEMBERS);
-                RequestContext its = context.under(HttpCondition.of(at, delete));
-                yield new Command.Delete(key(at, delete), contextToken(at, delete), its);
+                ObjectNode delete = HttpJson.object(jsonPath, node, DELETE_FIELDS);
+                RequestContext operationContext = context.withCondition(HttpCondition.of(jsonPath, delete));
+                yield new Command.Delete(key(jsonPath, delete), contextToken(jsonPath, delete), operationContext);
             }
             default ->
                 throw new InvalidRequest(
                                 Reason.INVALID_OPERATION,
-                                at + ".type",
+                                jsonPath + ".type",
                                 type,
                                 "PUT, DELETE, GET",
-                                at + ".type '" + InvalidRequest.shorten(type)
+                                jsonPath + ".type '" + InvalidRequest.shorten(type)
                                         + "' is not supported; it must be PUT, DELETE or GET")
-                        .refused();
+                        .toException();
         };
     }
 
-    private static Key key(String at, ObjectNode operation) {
+    private static Key key(String jsonPath, ObjectNode operation) {
         return HttpParameters.keyInJson(
-                at + ".key", HttpJson.requiredText(at, operation, "key"), HttpJson.text(at, operation, "keyEncoding"));
+                jsonPath + ".key",
+                HttpJson.requiredText(jsonPath, operation, "key"),
+                HttpJson.text(jsonPath, operation, "keyEncoding"));
     }
 
-    private static byte[] contextToken(String at, ObjectNode operation) {
-        return HttpParameters.contextToken(at + ".context", HttpJson.text(at, operation, "context"));
+    private static byte[] contextToken(String jsonPath, ObjectNode operation) {
+        return HttpParameters.contextToken(jsonPath + ".context", HttpJson.text(jsonPath, operation, "context"));
     }
 
     private static long size(Command command) {
@@ -113,19 +115,19 @@ final class HttpBatch {
     }
 
     /** Returns 200 if every operation succeeded, otherwise 207. Each result has its own status. */
-    private HttpAnswer answer(List<Command> commands, List<Outcome> outcomes) {
+    private HttpReply buildResponse(List<Command> commands, List<Outcome> outcomes) {
         ObjectNode json = HttpJson.newObject();
         json.put("transaction", false);
         ArrayNode results = json.putArray("results");
         boolean allDone = true;
         for (int i = 0; i < commands.size(); i++) {
-            allDone &= result(commands.get(i), outcomes.get(i), results.addObject());
+            allDone &= writeResult(commands.get(i), outcomes.get(i), results.addObject());
         }
-        return HttpAnswer.json(allDone ? 200 : 207, HttpJson.write(json));
+        return HttpReply.json(allDone ? 200 : 207, HttpJson.write(json));
     }
 
     /** Writes one result, and returns true if the operation succeeded. */
-    private boolean result(Command command, Outcome outcome, ObjectNode json) {
+    private boolean writeResult(Command command, Outcome outcome, ObjectNode json) {
         json.put("type", type(command));
         HttpResults.key(command.key(), json);
         Optional<Problem> problem = problem(command, outcome);
@@ -141,7 +143,7 @@ final class HttpBatch {
                 deleteWarning.addTo(json, delete.contextToken());
             }
         } else if (outcome instanceof Outcome.Read read) {
-            HttpResults.read(read, Answers.shown(read).orElseThrow(), json);
+            HttpResults.read(read, ResponseCodec.newestLiveVersion(read).orElseThrow(), json);
         }
         return true;
     }
@@ -154,7 +156,7 @@ final class HttpBatch {
                 if (write) {
                     yield Optional.of(Problem.internal(true));
                 }
-                yield Answers.shown(read).isPresent()
+                yield ResponseCodec.newestLiveVersion(read).isPresent()
                         ? Optional.empty()
                         : Optional.of(Problem.notFound(read, Long.MAX_VALUE));
             }

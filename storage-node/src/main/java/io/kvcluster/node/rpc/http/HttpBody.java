@@ -3,11 +3,11 @@ package io.kvcluster.node.rpc.http;
 import io.helidon.http.RequestException;
 import io.helidon.http.Status;
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.rpc.Admission;
+import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.wire.InvalidRequest;
-import io.kvcluster.node.wire.RefusedException;
+import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.RequestRules;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,26 +19,26 @@ import java.util.function.Supplier;
 
 /** A request body, read once, with a size limit and a timeout. Confined to the request's thread. */
 final class HttpBody {
-    private static final int SLICE = 64 * 1024;
+    private static final int SLICE_BYTES = 64 * 1024;
     /** Initial buffer size for a body of unknown length. The buffer doubles as needed. */
-    private static final int FIRST = 4 * 1024;
+    private static final int INITIAL_BUFFER_BYTES = 4 * 1024;
 
-    private static final int DISCARD = 2 * RpcLimits.BODY_BYTES;
+    private static final int MAX_DISCARD_BYTES = 2 * RpcLimits.BODY_BYTES;
 
     private final boolean present;
     private final OptionalLong declaredLength;
     private final Supplier<InputStream> stream;
-    private final Admission admission;
+    private final AdmissionControl admission;
     private final Clock clock;
     private final Duration timeout;
-    private long taken;
+    private long reservedBytes;
     private boolean finished;
 
     HttpBody(
             boolean present,
             OptionalLong declaredLength,
             Supplier<InputStream> stream,
-            Admission admission,
+            AdmissionControl admission,
             Clock clock,
             Duration timeout) {
         this.present = present;
@@ -50,9 +50,9 @@ final class HttpBody {
         this.finished = !present;
     }
 
-    /** Returns the bytes reserved from {@link Admission}, which must be released when the request completes. */
-    long taken() {
-        return taken;
+    /** Returns the bytes reserved from {@link AdmissionControl}, which must be released when the request completes. */
+    long reservedBytes() {
+        return reservedBytes;
     }
 
     /** Returns false if the client may still be sending, in which case the connection cannot be reused. */
@@ -61,11 +61,11 @@ final class HttpBody {
     }
 
     /** Rejects the request if it has a body. */
-    void refuseAny(String method) {
+    void requireAbsent(String method) {
         if (present) {
             throw new InvalidRequest(
                             Reason.INVALID_BODY, "body", "", "no body", method + " requests must not have a body")
-                    .refused();
+                    .toException();
         }
     }
 
@@ -73,10 +73,10 @@ final class HttpBody {
      * Reads the whole body.
      *
      * @param tooLarge creates the error from the length known so far
-     * @throws RefusedException if the body is too large (checked before reading if the length is declared), too slow or
+     * @throws InvalidRequestException if the body is too large (checked before reading if the length is declared), too slow or
      *     truncated, or if the node is overloaded
      */
-    byte[] read(int limit, LongFunction<RefusedException> tooLarge) {
+    byte[] read(int limit, LongFunction<InvalidRequestException> tooLarge) {
         if (declaredLength.orElse(0) > limit) {
             throw tooLarge.apply(declaredLength.getAsLong());
         }
@@ -84,7 +84,7 @@ final class HttpBody {
             return new byte[0];
         }
         try {
-            byte[] body = slices(stream.get(), limit, tooLarge);
+            byte[] body = readAll(stream.get(), limit, tooLarge);
             finished = true;
             return body;
         } catch (IOException cutOff) {
@@ -92,17 +92,19 @@ final class HttpBody {
         }
     }
 
-    private byte[] slices(InputStream in, int limit, LongFunction<RefusedException> tooLarge) throws IOException {
+    private byte[] readAll(InputStream in, int limit, LongFunction<InvalidRequestException> tooLarge)
+            throws IOException {
         long deadline = clock.nanos() + timeout.toNanos();
         byte[] body = new byte[0];
         int length = 0;
         while (true) {
             if (length == body.length) {
-                int grown = (int) Math.min((long) limit + 1, Math.max(length * 2L, declaredLength.orElse(FIRST) + 1));
-                take(grown - length);
+                int grown = (int) Math.min(
+                        (long) limit + 1, Math.max(length * 2L, declaredLength.orElse(INITIAL_BUFFER_BYTES) + 1));
+                reserve(grown - length);
                 body = Arrays.copyOf(body, grown);
             }
-            int read = slice(in, body, length, tooLarge);
+            int read = readSlice(in, body, length, tooLarge);
             if (read < 0) {
                 return length == body.length ? body : Arrays.copyOf(body, length);
             }
@@ -119,11 +121,11 @@ final class HttpBody {
     /** Reads and discards a limited amount of a rejected body. */
     void discard() {
         long deadline = clock.nanos() + timeout.toNanos();
-        byte[] slice = new byte[SLICE];
+        byte[] slice = new byte[SLICE_BYTES];
         try {
             InputStream in = stream.get();
-            for (long left = DISCARD; left > 0 && clock.nanos() - deadline < 0; left -= SLICE) {
-                if (in.readNBytes(slice, 0, SLICE) < SLICE) {
+            for (long left = MAX_DISCARD_BYTES; left > 0 && clock.nanos() - deadline < 0; left -= SLICE_BYTES) {
+                if (in.readNBytes(slice, 0, SLICE_BYTES) < SLICE_BYTES) {
                     finished = true;
                     return;
                 }
@@ -134,15 +136,16 @@ final class HttpBody {
         }
     }
 
-    static RefusedException tooLarge(long length) {
-        return RequestRules.tooMany(Reason.BODY_TOO_LARGE, "body", length, "bytes", RpcLimits.BODY_BYTES);
+    static InvalidRequestException tooLarge(long length) {
+        return RequestRules.limitExceeded(Reason.BODY_TOO_LARGE, "body", length, "bytes", RpcLimits.BODY_BYTES);
     }
 
     /** Reads one slice. Helidon reports closed connections and malformed chunks with various unchecked exceptions. */
-    private static int slice(InputStream in, byte[] body, int length, LongFunction<RefusedException> tooLarge)
+    private static int readSlice(
+            InputStream in, byte[] body, int length, LongFunction<InvalidRequestException> tooLarge)
             throws IOException {
         try {
-            return in.read(body, length, Math.min(SLICE, body.length - length));
+            return in.read(body, length, Math.min(SLICE_BYTES, body.length - length));
         } catch (RequestException refused) {
             if (refused.status().code() == Status.REQUEST_ENTITY_TOO_LARGE_413.code()) {
                 throw tooLarge.apply(RpcLimits.BODY_BYTES + 1L);
@@ -153,21 +156,21 @@ final class HttpBody {
         }
     }
 
-    private void take(int bytes) {
-        if (!admission.take(bytes)) {
+    private void reserve(int bytes) {
+        if (!admission.tryReserveBytes(bytes)) {
             throw new InvalidRequest(
                             Reason.OVERLOADED,
                             "",
                             "",
                             "",
                             "this node has too many request bytes in flight; nothing was applied, try again later")
-                    .refused();
+                    .toException();
         }
-        taken += bytes;
+        reservedBytes += bytes;
     }
 
-    private static RefusedException incomplete(String what) {
-        return new InvalidRequest(Reason.INVALID_BODY, "body", "", "", "the body " + what + "; nothing was applied")
-                .refused();
+    private static InvalidRequestException incomplete(String cause) {
+        return new InvalidRequest(Reason.INVALID_BODY, "body", "", "", "the body " + cause + "; nothing was applied")
+                .toException();
     }
 }

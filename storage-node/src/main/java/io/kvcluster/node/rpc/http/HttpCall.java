@@ -20,7 +20,7 @@ record HttpCall(
         HttpQuery query,
         Function<String, Optional<String>> headers,
         HttpBody body,
-        ResponseMemory.Response memory,
+        ResponseMemory.Reservation memory,
         long arrivedNanos) {
 
     static final String REQUEST_ID = "X-Request-Id";
@@ -35,7 +35,7 @@ record HttpCall(
     }
 
     /** Rejects a write with Content-Range, because the part would be stored as the whole value (RFC 9110, 14.5). */
-    void refusePart() {
+    void rejectContentRange() {
         header("Content-Range").ifPresent(range -> {
             throw HttpParameters.refusal(
                     Reason.INVALID_PARAMETER,
@@ -53,9 +53,9 @@ record HttpCall(
     /**
      * Returns true if the client prefers raw bytes to JSON.
      *
-     * @throws io.kvcluster.node.wire.RefusedException if it accepts neither
+     * @throws io.kvcluster.node.wire.InvalidRequestException if it accepts neither
      */
-    boolean wantsBytes() {
+    boolean prefersRawBytes() {
         String accept = header("Accept").orElse("*/*");
         AcceptHeader choices = AcceptHeader.parse(accept);
         double bytes = choices.quality("application", "octet-stream");
@@ -68,7 +68,7 @@ record HttpCall(
                             "application/json, application/octet-stream",
                             "Accept '" + InvalidRequest.shorten(accept)
                                     + "' must allow application/json or application/octet-stream")
-                    .refused();
+                    .toException();
         }
         return bytes > json;
     }

@@ -32,13 +32,13 @@ final class HttpCluster {
         this.cluster = cluster;
     }
 
-    HttpAnswer mapping(HttpCall call) {
+    HttpReply mapping(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(List.of(HttpParameters.KEY, HttpParameters.KEY_ENCODING));
-        call.body().refuseAny("GET");
+        call.body().requireAbsent("GET");
         Key key = HttpParameters.keyInUrl(query.raw(HttpParameters.KEY).orElse(""), true, query);
         Optional<GetMappingResponse> mapping = cluster.mapping(key);
         if (mapping.isEmpty()) {
-            return HttpProblems.answer(Problem.noRing());
+            return HttpProblems.toResponse(Problem.noRing());
         }
         ObjectNode json = HttpJson.newObject();
         HttpResults.key(key, json);
@@ -56,24 +56,24 @@ final class HttpCluster {
         if (mapping.get().hasMove()) {
             move(mapping.get().getMove(), json.putObject("move"));
         }
-        return HttpAnswer.json(200, HttpJson.write(json));
+        return HttpReply.json(200, HttpJson.write(json));
     }
 
-    HttpAnswer nodes(HttpCall call) {
+    HttpReply nodes(HttpCall call) {
         call.query().read(List.of());
-        call.body().refuseAny("GET");
+        call.body().requireAbsent("GET");
         ObjectNode json = HttpJson.newObject();
         json.put("asked", info.name());
         json.put("ringEpoch", cluster.ring().map(RingTable::getEpoch).orElse(0L));
         ArrayNode nodes = json.putArray("nodes");
         cluster.nodes().forEach(node -> node(node, nodes.addObject()));
-        return HttpAnswer.json(200, HttpJson.write(json));
+        return HttpReply.json(200, HttpJson.write(json));
     }
 
     /** Returns the ring as canonical JSON, the form that its hash covers. */
-    HttpAnswer ring(HttpCall call) {
+    HttpReply ring(HttpCall call) {
         String include = call.query().read(List.of(INCLUDE)).text(INCLUDE).orElse("");
-        call.body().refuseAny("GET");
+        call.body().requireAbsent("GET");
         if (!include.isEmpty() && !include.equals(RECOVERY)) {
             throw new InvalidRequest(
                             Reason.INVALID_PARAMETER,
@@ -82,12 +82,12 @@ final class HttpCluster {
                             RECOVERY,
                             "query parameter 'include' is '" + InvalidRequest.shorten(include)
                                     + "', but must be recovery")
-                    .refused();
+                    .toException();
         }
         return cluster.ring()
                 .map(ring -> ClientRing.of(ring, include.equals(RECOVERY)))
-                .map(ring -> HttpAnswer.json(200, RingJson.write(ring).getBytes(StandardCharsets.UTF_8)))
-                .orElseGet(() -> HttpProblems.answer(Problem.noRing()));
+                .map(ring -> HttpReply.json(200, RingJson.write(ring).getBytes(StandardCharsets.UTF_8)))
+                .orElseGet(() -> HttpProblems.toResponse(Problem.noRing()));
     }
 
     private static void move(MovingTo move, ObjectNode json) {

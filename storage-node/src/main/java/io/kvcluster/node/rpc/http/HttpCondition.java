@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpCondition {
     /** The JSON field that holds the condition of a batch operation. */
-    static final String MEMBER = "ifVersion";
+    static final String JSON_FIELD = "ifVersion";
 
     private static final String IF_MATCH = "If-Match";
     private static final String IF_NONE_MATCH = "If-None-Match";
@@ -74,33 +74,33 @@ final class HttpCondition {
     /**
      * Returns the condition of a batch operation, or null if it has none.
      *
-     * @param at the operation's JSON path, for error messages
+     * @param jsonPath the operation's JSON path, for error messages
      */
-    static @Nullable Condition of(String at, ObjectNode operation) {
-        JsonNode given = operation.get(MEMBER);
+    static @Nullable Condition of(String jsonPath, ObjectNode operation) {
+        JsonNode given = operation.get(JSON_FIELD);
         if (given == null) {
             return null;
         }
         if (given.isNull()) {
             throw HttpParameters.refusal(
                     Reason.INVALID_IF_VERSION,
-                    at + "." + MEMBER,
+                    jsonPath + "." + JSON_FIELD,
                     "null",
                     "a version, 0 for a key without a value, or absent for an unconditional write");
         }
         // Numbers are accepted too. Responses use strings, because some clients lose precision on large numbers.
-        return version(at + "." + MEMBER, given.asText());
+        return version(jsonPath + "." + JSON_FIELD, given.asText());
     }
 
     /** Rejects conditional headers on a batch, where they would apply to every operation. */
-    static void refuseOfBatch(HttpCall call) {
+    static void rejectConditionalHeaders(HttpCall call) {
         for (String name : List.of(IF_MATCH, IF_NONE_MATCH)) {
             call.header(name).ifPresent(value -> {
                 throw HttpParameters.refusal(
                         Reason.INVALID_IF_VERSION,
                         name,
                         value,
-                        "omitted, because each operation of a batch has its own " + MEMBER);
+                        "omitted, because each operation of a batch has its own " + JSON_FIELD);
             });
         }
     }
@@ -117,9 +117,9 @@ final class HttpCondition {
                 return outcome;
             }
             if (!accepts(call, refused.version())) {
-                return explained(call, refused);
+                return explainWeakEtag(call, refused);
             }
-            context = first.under(new Condition.IfVersion(refused.version()));
+            context = first.withCondition(new Condition.IfVersion(refused.version()));
         }
         return new Outcome.NotApplied(
                 Reason.OVERLOADED,
@@ -137,7 +137,7 @@ final class HttpCondition {
                         .isPresent();
     }
 
-    private static Outcome explained(HttpCall call, Outcome.NotApplied mismatch) {
+    private static Outcome explainWeakEtag(HttpCall call, Outcome.NotApplied mismatch) {
         if (tags(call, IF_MATCH).filter(EntityTags::hasWeakTag).isEmpty()) {
             return mismatch;
         }

@@ -34,7 +34,7 @@ final class HttpConnections implements ServerConnectionSelector {
     private final Router router;
 
     @SuppressWarnings("removal") // for validateRequestHostHeader; the listener below validates Host instead
-    HttpConnections(GateRouting routing) {
+    HttpConnections(DirectRouting routing) {
         router = routing.router();
         Http1Config config = Http1Config.builder()
                 .maxPrologueLength(RpcLimits.REQUEST_LINE_BYTES)
@@ -44,7 +44,7 @@ final class HttpConnections implements ServerConnectionSelector {
                 .validatePrologue(false)
                 // Helidon would require Host for HTTP/1.0 too.
                 .validateRequestHostHeader(false)
-                .addReceiveListener(new OldRequests())
+                .addReceiveListener(new HeaderNormalizer())
                 .build();
         http1 = Http1ConnectionSelector.builder().config(config).build();
     }
@@ -74,11 +74,11 @@ final class HttpConnections implements ServerConnectionSelector {
      * Validates Host, and applies HTTP/1.0 rules: Host is optional, Expect is ignored, and the connection closes after
      * the response.
      */
-    private static final class OldRequests implements Http1ConnectionListener {
+    private static final class HeaderNormalizer implements Http1ConnectionListener {
         @Override
         public void headers(ConnectionContext context, Headers read) {
             WritableHeaders<?> headers = (WritableHeaders<?>) read;
-            if (((Connection) context).dataReader().isOldVersion()) {
+            if (((Connection) context).dataReader().isHttp10()) {
                 headers.set(HeaderValues.CONNECTION_CLOSE);
                 headers.remove(HeaderNames.EXPECT);
                 headers.setIfAbsent(HeaderValues.create(HeaderNames.HOST, "localhost"));

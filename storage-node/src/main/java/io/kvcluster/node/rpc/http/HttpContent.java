@@ -5,7 +5,7 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
-import io.kvcluster.node.wire.RefusedException;
+import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.RequestRules;
 import java.util.Arrays;
 import java.util.List;
@@ -16,8 +16,8 @@ import java.util.List;
  * unless it is such an object.
  */
 record HttpContent(byte[] value, byte[] context) {
-    private static final List<String> MEMBERS = List.of("value", "encoding", "context");
-    private static final String AS_IT_IS =
+    private static final List<String> FIELDS = List.of("value", "encoding", "context");
+    private static final String RAW_BODY_ADVICE =
             "; send JSON such as {\"value\":\"...\"}, or store the raw body with -H 'Content-Type: application/octet-stream'";
 
     static HttpContent of(HttpCall call) {
@@ -35,8 +35,8 @@ record HttpContent(byte[] value, byte[] context) {
         if (type.isForm() || (type.name().isEmpty() && (body.length == 0 || type.beginsAsJson(body)))) {
             try {
                 return object(call, type.text(body), context);
-            } catch (RefusedException wrong) {
-                throw wrong.refusal().reason() == Reason.INVALID_BODY ? withRemedy(wrong.refusal()) : wrong;
+            } catch (InvalidRequestException invalid) {
+                throw invalid.error().reason() == Reason.INVALID_BODY ? withRawBodyAdvice(invalid.error()) : invalid;
             }
         }
         if (type.beginsAsJson(body) && isObject(type, body)) {
@@ -48,21 +48,25 @@ record HttpContent(byte[] value, byte[] context) {
     /** Detects a JSON value object. Browsers send JSON as text/plain by default. */
     private static boolean isObject(MediaType type, byte[] body) {
         try {
-            HttpJson.requiredText("body", HttpJson.object(type.text(body), MEMBERS), "value");
+            HttpJson.requiredText("body", HttpJson.object(type.text(body), FIELDS), "value");
             return true;
-        } catch (RefusedException other) {
+        } catch (InvalidRequestException other) {
             return false;
         }
     }
 
-    private static RefusedException withRemedy(InvalidRequest wrong) {
+    private static InvalidRequestException withRawBodyAdvice(InvalidRequest invalid) {
         return new InvalidRequest(
-                        wrong.reason(), wrong.field(), wrong.value(), wrong.limit(), wrong.message() + AS_IT_IS)
-                .refused();
+                        invalid.reason(),
+                        invalid.field(),
+                        invalid.value(),
+                        invalid.limit(),
+                        invalid.message() + RAW_BODY_ADVICE)
+                .toException();
     }
 
     private static HttpContent object(HttpCall call, String text, byte[] inHeader) {
-        ObjectNode body = HttpJson.object(text, MEMBERS);
+        ObjectNode body = HttpJson.object(text, FIELDS);
         byte[] value = HttpKv.value("body", "value", body);
         byte[] inBody = HttpParameters.contextToken("body.context", HttpJson.text("body", body, "context"));
         if (inBody.length > 0 && inHeader.length > 0 && !Arrays.equals(inBody, inHeader)) {

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
-import io.kvcluster.node.wire.RefusedException;
+import io.kvcluster.node.wire.InvalidRequestException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -121,8 +121,8 @@ final class HttpJson {
         return MAPPER.createObjectNode();
     }
 
-    static RefusedException invalid(String field, String value, String limit, String message) {
-        return new InvalidRequest(Reason.INVALID_BODY, field, value, limit, message).refused();
+    static InvalidRequestException invalid(String field, String value, String limit, String message) {
+        return new InvalidRequest(Reason.INVALID_BODY, field, value, limit, message).toException();
     }
 
     /** Describes a parse error with its line and column, without the document or class names. */

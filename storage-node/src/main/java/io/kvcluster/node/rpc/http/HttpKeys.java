@@ -34,9 +34,9 @@ final class HttpKeys {
         this.operations = operations;
     }
 
-    HttpAnswer get(HttpCall call) {
+    HttpReply get(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(PARAMETERS);
-        call.body().refuseAny("GET");
+        call.body().requireAbsent("GET");
         Optional<Key> after = query.raw(AFTER).map(encoded -> HttpParameters.keyInUrl(AFTER, encoded, true, query));
         int limit = RequestRules.keysPerPage(LIMIT, query.text(LIMIT).isEmpty() ? 0 : number(LIMIT, query));
         long deadline = HttpParameters.deadlineNanos(query, call.arrivedNanos());
@@ -46,24 +46,25 @@ final class HttpKeys {
                     .map(encoded -> HttpParameters.keyInUrl(PREFIX, encoded, true, query)
                             .bytes())
                     .orElse(new byte[0]);
-            Optional<Key> from = query.text(NEXT).map(HttpKeys::next).or(() -> after);
-            return found(operations.find(finder, new KeyFinder.Question(prefix, from, limit, deadline)));
+            Optional<Key> from = query.text(NEXT).map(HttpKeys::decodePageToken).or(() -> after);
+            return prefixResponse(operations.find(finder, new KeyFinder.Query(prefix, from, limit, deadline)));
         }
-        for (String ofAll : List.of(PREFIX, NEXT)) {
-            query.text(ofAll).ifPresent(given -> {
-                throw HttpParameters.refusal(Reason.INVALID_PARAMETER, ofAll, given, "omitted when partition is set");
+        for (String parameter : List.of(PREFIX, NEXT)) {
+            query.text(parameter).ifPresent(given -> {
+                throw HttpParameters.refusal(
+                        Reason.INVALID_PARAMETER, parameter, given, "omitted when partition is set");
             });
         }
-        KeyLister.Question question =
-                new KeyLister.Question(RequestRules.partition(PARTITION, number(PARTITION, query)), after, limit);
+        KeyLister.Query question =
+                new KeyLister.Query(RequestRules.partition(PARTITION, number(PARTITION, query)), after, limit);
         return switch (operations.list(keys, question, deadline)) {
-            case KeyLister.Answer.Page page -> page(question.partition(), page);
-            case KeyLister.Answer.Refused refused -> HttpProblems.answer(Problem.of(refused.why()));
+            case KeyLister.Result.Page page -> page(question.partition(), page);
+            case KeyLister.Result.Refused refused -> HttpProblems.toResponse(Problem.of(refused.error()));
         };
     }
 
     /** Decodes a page token. It is a key that is always in base64url, regardless of keyEncoding. */
-    private static Key next(String given) {
+    private static Key decodePageToken(String given) {
         try {
             return RequestRules.key(NEXT, Base64.getUrlDecoder().decode(given));
         } catch (IllegalArgumentException e) {
@@ -75,29 +76,29 @@ final class HttpKeys {
         }
     }
 
-    private static HttpAnswer found(KeyFinder.Answer answer) {
+    private static HttpReply prefixResponse(KeyFinder.Result answer) {
         return switch (answer) {
-            case KeyFinder.Answer.Page page -> {
+            case KeyFinder.Result.Page page -> {
                 ObjectNode json = HttpJson.newObject();
                 ArrayNode listed = json.putArray("keys");
                 page.keys().forEach(key -> HttpResults.key(key, listed.addObject()));
                 page.next().ifPresent(next -> json.put(NEXT, Problem.BASE64URL.encodeToString(next.bytes())));
                 json.put("last", page.next().isEmpty());
                 json.put("ringEpoch", page.ringEpoch());
-                yield HttpAnswer.json(200, HttpJson.write(json));
+                yield HttpReply.json(200, HttpJson.write(json));
             }
-            case KeyFinder.Answer.Refused refused -> HttpProblems.answer(Problem.of(refused.why()));
+            case KeyFinder.Result.Refused refused -> HttpProblems.toResponse(Problem.of(refused.error()));
         };
     }
 
-    private static HttpAnswer page(int partition, KeyLister.Answer.Page page) {
+    private static HttpReply page(int partition, KeyLister.Result.Page page) {
         ObjectNode json = HttpJson.newObject();
         json.put("partition", partition);
         ArrayNode listed = json.putArray("keys");
         page.keys().forEach(key -> HttpResults.key(key, listed.addObject()));
         json.put("last", page.last());
         json.put("ringEpoch", page.ringEpoch());
-        return HttpAnswer.json(200, HttpJson.write(json));
+        return HttpReply.json(200, HttpJson.write(json));
     }
 
     private static long number(String name, HttpQuery.Parameters query) {

@@ -6,9 +6,9 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.rpc.Problem;
-import io.kvcluster.node.wire.Answers;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RequestRules;
+import io.kvcluster.node.wire.ResponseCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +17,11 @@ import java.util.Optional;
 final class HttpKv {
     static final String PREFIX = "/kv/";
 
-    private static final List<String> GET_PARAMETERS = HttpParameters.ofOperations(HttpParameters.KEY_ENCODING);
-    private static final List<String> PUT_PARAMETERS =
-            HttpParameters.ofOperations(HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION, HttpParameters.TTL);
+    private static final List<String> GET_PARAMETERS = HttpParameters.withCommonParameters(HttpParameters.KEY_ENCODING);
+    private static final List<String> PUT_PARAMETERS = HttpParameters.withCommonParameters(
+            HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION, HttpParameters.TTL);
     private static final List<String> DELETE_PARAMETERS =
-            HttpParameters.ofOperations(HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION);
+            HttpParameters.withCommonParameters(HttpParameters.KEY_ENCODING, HttpParameters.IF_VERSION);
 
     private final HttpOperations operations;
     private final DeleteWarning deleteWarning;
@@ -31,36 +31,36 @@ final class HttpKv {
         this.operations = operations;
     }
 
-    HttpAnswer get(HttpCall call) {
+    HttpReply get(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(GET_PARAMETERS);
-        call.body().refuseAny("GET");
+        call.body().requireAbsent("GET");
         Key key = key(call, query);
         RequestContext context = HttpParameters.context(call, query);
-        boolean bytes = call.wantsBytes();
-        HttpAnswer answer = switch (operations.run(new Command.Get(key, context), call.memory())) {
+        boolean bytes = call.prefersRawBytes();
+        HttpReply answer = switch (operations.run(new Command.Get(key, context), call.memory())) {
             case Outcome.Read read ->
-                Answers.shown(read)
+                ResponseCodec.newestLiveVersion(read)
                         .map(shown -> bytes
                                 ? raw(read, shown)
-                                : operations.answer(
+                                : operations.buildResponse(
                                         HttpOperations.bytes(read),
                                         () -> value(HttpJson.newObject(), key, read, shown)))
                         .orElseGet(() -> notFound(HttpJson.newObject(), key, read));
-            case Outcome.NotApplied refused -> HttpProblems.answer(Problem.of(refused));
-            case Outcome.Unknown unknown -> HttpProblems.answer(Problem.of(unknown, false));
-            case Outcome.Applied _ -> HttpProblems.answer(Problem.internal(false));
+            case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused));
+            case Outcome.Unknown unknown -> HttpProblems.toResponse(Problem.of(unknown, false));
+            case Outcome.Applied _ -> HttpProblems.toResponse(Problem.internal(false));
         };
-        return answer.with("Vary", "Accept");
+        return answer.withHeader("Vary", "Accept");
     }
 
-    HttpAnswer put(HttpCall call) {
+    HttpReply put(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(PUT_PARAMETERS);
         Key key = key(call, query);
         RequestContext context = HttpParameters.context(call, query);
         long ttl = HttpParameters.ttlMillis(HttpParameters.TTL, query.text(HttpParameters.TTL));
-        call.refusePart();
+        call.rejectContentRange();
         HttpContent content = HttpContent.of(call);
-        return written(
+        return writeResponse(
                 key,
                 operations.write(
                         call,
@@ -68,16 +68,16 @@ final class HttpKv {
                         attempt -> new Command.Put(key, content.value(), content.context(), ttl, attempt)));
     }
 
-    HttpAnswer delete(HttpCall call) {
+    HttpReply delete(HttpCall call) {
         HttpQuery.Parameters query = call.query().read(DELETE_PARAMETERS);
-        call.body().refuseAny("DELETE");
+        call.body().requireAbsent("DELETE");
         Key key = key(call, query);
         RequestContext context = HttpParameters.context(call, query);
         byte[] token = HttpParameters.contextToken(HttpCall.CONTEXT, call.header(HttpCall.CONTEXT));
         Outcome outcome = operations.write(call, context, attempt -> new Command.Delete(key, token, attempt));
         return outcome instanceof Outcome.Applied done
                 ? applied(deleteWarning.addTo(HttpJson.newObject(), token), key, done)
-                : written(key, outcome);
+                : writeResponse(key, outcome);
     }
 
     /** The key is the whole path after the prefix, including slashes. */
@@ -114,47 +114,49 @@ final class HttpKv {
         }
     }
 
-    private static HttpAnswer written(Key key, Outcome outcome) {
+    private static HttpReply writeResponse(Key key, Outcome outcome) {
         return switch (outcome) {
             case Outcome.Applied applied -> applied(HttpJson.newObject(), key, applied);
-            case Outcome.NotApplied refused -> HttpProblems.answer(Problem.of(refused));
-            case Outcome.Unknown unknown -> HttpProblems.answer(Problem.of(unknown, true));
-            case Outcome.Read _ -> HttpProblems.answer(Problem.internal(true));
+            case Outcome.NotApplied refused -> HttpProblems.toResponse(Problem.of(refused));
+            case Outcome.Unknown unknown -> HttpProblems.toResponse(Problem.of(unknown, true));
+            case Outcome.Read _ -> HttpProblems.toResponse(Problem.internal(true));
         };
     }
 
     /** @param json the response object, with any fields that precede the result */
-    static HttpAnswer applied(ObjectNode json, Key key, Outcome.Applied applied) {
+    static HttpReply applied(ObjectNode json, Key key, Outcome.Applied applied) {
         HttpResults.key(key, json);
         HttpResults.written(applied, json);
-        return HttpAnswer.json(200, HttpJson.write(json))
-                .with(HttpCondition.ETAG, HttpCondition.tag(applied.version()));
+        return HttpReply.json(200, HttpJson.write(json))
+                .withHeader(HttpCondition.ETAG, HttpCondition.tag(applied.version()));
     }
 
     /** @param json the response object, with any fields that precede the result */
-    static HttpAnswer value(ObjectNode json, Key key, Outcome.Read read, Outcome.Version shown) {
+    static HttpReply value(ObjectNode json, Key key, Outcome.Read read, Outcome.Version shown) {
         HttpResults.key(key, json);
         HttpResults.read(read, shown, json);
-        return HttpAnswer.json(200, HttpJson.write(json)).with(HttpCondition.ETAG, HttpCondition.tag(shown.version()));
+        return HttpReply.json(200, HttpJson.write(json))
+                .withHeader(HttpCondition.ETAG, HttpCondition.tag(shown.version()));
     }
 
-    private static HttpAnswer raw(Outcome.Read read, Outcome.Version shown) {
-        HttpAnswer answer = new HttpAnswer(200, "application/octet-stream", shown.value(), Map.of(), false)
-                .with("X-KV-Version", HttpResults.version(shown.version()))
-                .with(HttpCondition.ETAG, HttpCondition.tag(shown.version()))
-                .with(HttpCall.CONTEXT, Problem.BASE64URL.encodeToString(read.contextToken()));
+    private static HttpReply raw(Outcome.Read read, Outcome.Version shown) {
+        HttpReply answer = new HttpReply(200, "application/octet-stream", shown.value(), Map.of(), false)
+                .withHeader("X-KV-Version", HttpResults.version(shown.version()))
+                .withHeader(HttpCondition.ETAG, HttpCondition.tag(shown.version()))
+                .withHeader(HttpCall.CONTEXT, Problem.BASE64URL.encodeToString(read.contextToken()));
         Optional<String> expiresAt = HttpResults.expiresAt(shown);
         if (expiresAt.isPresent()) {
-            answer = answer.with("X-KV-Expires-At", expiresAt.get());
+            answer = answer.withHeader("X-KV-Expires-At", expiresAt.get());
         }
         return read.siblings().size() > 1
-                ? answer.with("X-KV-Siblings", Integer.toString(read.siblings().size()))
+                ? answer.withHeader(
+                        "X-KV-Siblings", Integer.toString(read.siblings().size()))
                 : answer;
     }
 
     /** @param more fields to append to the problem */
-    static HttpAnswer notFound(ObjectNode more, Key key, Outcome.Read read) {
+    static HttpReply notFound(ObjectNode more, Key key, Outcome.Read read) {
         HttpResults.key(key, more);
-        return HttpProblems.answer(Problem.notFound(read, Long.MAX_VALUE), more);
+        return HttpProblems.toResponse(Problem.notFound(read, Long.MAX_VALUE), more);
     }
 }

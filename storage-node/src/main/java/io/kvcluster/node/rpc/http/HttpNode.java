@@ -22,21 +22,21 @@ final class HttpNode {
     }
 
     /** Liveness: 200 as soon as HTTP is served, and 503 only after a permanent failure that requires a restart. */
-    HttpAnswer live(HttpCall call) {
-        return health(call, backend.health().now().phase() != NodeStatus.Phase.FAILED);
+    HttpReply live(HttpCall call) {
+        return health(call, backend.health().current().phase() != NodeStatus.Phase.FAILED);
     }
 
-    HttpAnswer ready(HttpCall call) {
-        return health(call, backend.health().now().ready());
+    HttpReply ready(HttpCall call) {
+        return health(call, backend.health().current().ready());
     }
 
-    private HttpAnswer health(HttpCall call, boolean good) {
-        return HttpAnswer.json(good ? 200 : 503, HttpJson.write(about(call, good)));
+    private HttpReply health(HttpCall call, boolean healthy) {
+        return HttpReply.json(healthy ? 200 : 503, HttpJson.write(healthJson(call, healthy)));
     }
 
     /** Always returns 200, because this endpoint is for diagnosis and is needed most when the node is unhealthy. */
-    HttpAnswer status(HttpCall call) {
-        ObjectNode json = about(call, backend.health().now().ready());
+    HttpReply status(HttpCall call) {
+        ObjectNode json = healthJson(call, backend.health().current().ready());
         backend.cluster().ring().ifPresent(ring -> {
             Partition partition = ring.getPartitions(0);
             json.put("mode", hasSingleLeader(ring) ? "SingleLeader" : "Leaderless");
@@ -49,15 +49,15 @@ final class HttpNode {
             json.put("writeQuorum", partition.getWrite());
             json.put("consistency", ring.getDefaults().getConsistency());
         });
-        return HttpAnswer.json(200, HttpJson.write(json));
+        return HttpReply.json(200, HttpJson.write(json));
     }
 
-    private ObjectNode about(HttpCall call, boolean good) {
+    private ObjectNode healthJson(HttpCall call, boolean healthy) {
         call.query().read(List.of());
-        call.body().refuseAny("GET");
-        HealthView.Health health = backend.health().now();
+        call.body().requireAbsent("GET");
+        HealthView.Health health = backend.health().current();
         ObjectNode json = HttpJson.newObject();
-        json.put("status", good ? "UP" : "DOWN");
+        json.put("status", healthy ? "UP" : "DOWN");
         json.put("phase", health.phase().name());
         json.put("ready", health.ready());
         if (!health.message().isEmpty()) {
@@ -84,23 +84,23 @@ final class HttpNode {
         return ring.getMode() == Mode.SINGLE_LEADER;
     }
 
-    HttpAnswer metrics(HttpCall call) {
+    HttpReply metrics(HttpCall call) {
         call.query().read(List.of());
-        call.body().refuseAny("GET");
+        call.body().requireAbsent("GET");
         MetricsView.Page page = backend.metrics().render(call.header("Accept").orElse(""));
-        return new HttpAnswer(200, page.contentType(), page.body(), Map.of(), false);
+        return new HttpReply(200, page.contentType(), page.body(), Map.of(), false);
     }
 
-    HttpAnswer index(HttpCall call, HttpRoutes routes) {
+    HttpReply index(HttpCall call, HttpRoutes routes) {
         call.query().read(List.of());
-        call.body().refuseAny("GET");
+        call.body().requireAbsent("GET");
         ObjectNode json = HttpJson.newObject();
         json.put("service", "kvcluster storage node");
         json.put("version", backend.info().version());
         json.put("cluster", backend.info().cluster());
         json.put("node", backend.info().name());
-        json.put("phase", backend.health().now().phase().name());
+        json.put("phase", backend.health().current().phase().name());
         routes.list(json.putArray("endpoints"));
-        return HttpAnswer.json(200, HttpJson.write(json));
+        return HttpReply.json(200, HttpJson.write(json));
     }
 }

@@ -11,10 +11,10 @@ final class HttpOpenApi {
 
     private final byte[] document = read();
 
-    HttpAnswer document(HttpCall call) {
+    HttpReply document(HttpCall call) {
         call.query().read(List.of());
-        call.body().refuseAny("GET");
-        return HttpAnswer.json(200, document);
+        call.body().requireAbsent("GET");
+        return HttpReply.json(200, document);
     }
 
     private static byte[] read() {

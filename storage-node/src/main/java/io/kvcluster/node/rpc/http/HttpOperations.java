@@ -7,7 +7,7 @@ import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
-import io.kvcluster.node.rpc.BatchRun;
+import io.kvcluster.node.rpc.BatchExecution;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ResponseMemory;
 import java.util.List;
@@ -22,55 +22,55 @@ import java.util.function.Supplier;
 /** Submits commands, and blocks the request's virtual thread until their outcomes are available. */
 final class HttpOperations {
     /** Extra wait after the deadline. A handler that takes longer has a bug, and the request times out without it. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long DEADLINE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final Outcome.NotApplied NO_PAGE =
+    private static final Outcome.NotApplied LIST_TIMED_OUT =
             new Outcome.NotApplied(Reason.TIMEOUT, true, "timed out while listing keys");
 
     /** Peak memory to encode a 1 MiB value as JSON if every byte needs escaping. */
-    private static final long LARGEST_WORK = 16L * 1024 * 1024;
+    private static final long PEAK_ENCODING_BYTES = 16L * 1024 * 1024;
 
     private final CommandHandler handler;
     private final Deadlines deadlines;
-    private final Semaphore large;
+    private final Semaphore largeResponsePermits;
 
-    /** @param answerBytes the memory budget for responses */
-    HttpOperations(CommandHandler handler, Deadlines deadlines, long answerBytes) {
-        this(handler, deadlines, new Semaphore((int) Math.max(1, answerBytes / LARGEST_WORK)));
+    /** @param responseBytes the memory budget for responses */
+    HttpOperations(CommandHandler handler, Deadlines deadlines, long responseBytes) {
+        this(handler, deadlines, new Semaphore((int) Math.max(1, responseBytes / PEAK_ENCODING_BYTES)));
     }
 
-    private HttpOperations(CommandHandler handler, Deadlines deadlines, Semaphore large) {
+    private HttpOperations(CommandHandler handler, Deadlines deadlines, Semaphore largeResponsePermits) {
         this.handler = handler;
         this.deadlines = deadlines;
-        this.large = large;
+        this.largeResponsePermits = largeResponsePermits;
     }
 
     /** Uses another handler, and shares the memory limit with this instance. */
-    HttpOperations through(CommandHandler other) {
-        return new HttpOperations(other, deadlines, large);
+    HttpOperations withHandler(CommandHandler other) {
+        return new HttpOperations(other, deadlines, largeResponsePermits);
     }
 
     /**
      * Builds a response that contains values. Large ones are built with limited concurrency, because JSON encoding
      * temporarily needs many times the value size.
      */
-    HttpAnswer answer(long valueBytes, Supplier<HttpAnswer> maker) {
+    HttpReply buildResponse(long valueBytes, Supplier<HttpReply> maker) {
         if (valueBytes <= ResponseMemory.SMALL_BYTES) {
             return maker.get();
         }
-        large.acquireUninterruptibly();
+        largeResponsePermits.acquireUninterruptibly();
         try {
             return maker.get();
         } finally {
-            large.release();
+            largeResponsePermits.release();
         }
     }
 
     /** @param memory the reservation to which read values are charged */
-    Outcome run(Command command, ResponseMemory.Response memory) {
+    Outcome run(Command command, ResponseMemory.Reservation memory) {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
-        handler.handle(command, outcome -> done.complete(held(outcome, memory)));
-        return await(done, command.request().deadlineNanos(), late());
+        handler.handle(command, outcome -> done.complete(reserveReadMemory(outcome, memory)));
+        return await(done, command.request().deadlineNanos(), timedOut());
     }
 
     /** Runs a write under the conditional headers of the request. */
@@ -79,60 +79,62 @@ final class HttpOperations {
     }
 
     /** @param memory the reservation to which read values are charged */
-    List<Outcome> run(List<Command> commands, ResponseMemory.Response memory) {
+    List<Outcome> run(List<Command> commands, ResponseMemory.Reservation memory) {
         CompletableFuture<List<Outcome>> done = new CompletableFuture<>();
-        BatchRun.start(
-                (command, ended) -> handler.handle(command, outcome -> ended.accept(held(outcome, memory))),
+        BatchExecution.start(
+                (command, ended) ->
+                        handler.handle(command, outcome -> ended.accept(reserveReadMemory(outcome, memory))),
                 commands,
                 done::complete);
-        List<Outcome> allLate = commands.stream().map(command -> late()).toList();
+        List<Outcome> allLate = commands.stream().map(command -> timedOut()).toList();
         return await(done, commands.getFirst().request().deadlineNanos(), allLate);
     }
 
     /**
      * Charges read values to the budget on arrival, because they can arrive faster than request threads encode them.
      */
-    private static Outcome held(Outcome outcome, ResponseMemory.Response memory) {
+    private static Outcome reserveReadMemory(Outcome outcome, ResponseMemory.Reservation memory) {
         if (!(outcome instanceof Outcome.Read read)) {
             return outcome;
         }
-        return memory.take(bytes(read)) ? outcome : ResponseMemory.FULL;
+        return memory.tryReserve(bytes(read)) ? outcome : ResponseMemory.FULL;
     }
 
     static long bytes(Outcome.Read read) {
         long bytes = 0;
         for (Outcome.Version version : read.siblings()) {
-            bytes += version.bytes();
+            bytes += version.length();
         }
         return bytes;
     }
 
-    KeyLister.Answer list(KeyLister keys, KeyLister.Question question, long deadlineNanos) {
-        CompletableFuture<KeyLister.Answer> done = new CompletableFuture<>();
+    KeyLister.Result list(KeyLister keys, KeyLister.Query question, long deadlineNanos) {
+        CompletableFuture<KeyLister.Result> done = new CompletableFuture<>();
         keys.list(question, done::complete);
-        return await(done, deadlineNanos, new KeyLister.Answer.Refused(NO_PAGE));
+        return await(done, deadlineNanos, new KeyLister.Result.Refused(LIST_TIMED_OUT));
     }
 
-    KeyFinder.Answer find(KeyFinder finder, KeyFinder.Question question) {
-        CompletableFuture<KeyFinder.Answer> done = new CompletableFuture<>();
+    KeyFinder.Result find(KeyFinder finder, KeyFinder.Query question) {
+        CompletableFuture<KeyFinder.Result> done = new CompletableFuture<>();
         finder.find(question, done::complete);
-        return await(done, question.deadlineNanos(), new KeyFinder.Answer.Refused(NO_PAGE));
+        return await(done, question.deadlineNanos(), new KeyFinder.Result.Refused(LIST_TIMED_OUT));
     }
 
-    private <T> T await(CompletableFuture<T> done, long deadlineNanos, T late) {
+    private <T> T await(CompletableFuture<T> done, long deadlineNanos, T timeoutResult) {
         try {
-            return done.get(Math.max(0, deadlines.leftNanos(deadlineNanos)) + PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+            return done.get(
+                    Math.max(0, deadlines.remainingNanos(deadlineNanos)) + DEADLINE_GRACE_NANOS, TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            return late;
+            return timeoutResult;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return late;
+            return timeoutResult;
         } catch (ExecutionException never) {
             throw new IllegalStateException(never);
         }
     }
 
-    private static Outcome late() {
+    private static Outcome timedOut() {
         return new Outcome.Unknown(Reason.TIMEOUT, "the operation timed out");
     }
 }

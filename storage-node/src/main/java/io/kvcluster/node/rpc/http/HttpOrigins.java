@@ -12,13 +12,13 @@ import java.util.Set;
  * @param allowed additional allowed origins, in lower case; {@code *} allows all
  */
 public record HttpOrigins(Set<String> allowed) {
-    public static final HttpOrigins OWN = new HttpOrigins(Set.of());
+    public static final HttpOrigins SAME_ORIGIN_ONLY = new HttpOrigins(Set.of());
 
     public HttpOrigins {
         allowed = Set.copyOf(allowed);
     }
 
-    void judge(String origin, String host) {
+    void requireAllowed(String origin, String host) {
         String from = origin.toLowerCase(Locale.ROOT);
         String own = host.toLowerCase(Locale.ROOT);
         // A proxy in front of the node may terminate TLS.
@@ -33,7 +33,7 @@ public record HttpOrigins(Set<String> allowed) {
                             "",
                             "Origin '" + InvalidRequest.shorten(origin)
                                     + "' is not allowed; add it to KV_ALLOWED_ORIGINS to accept cross-origin requests from it")
-                    .refused();
+                    .toException();
         }
     }
 }

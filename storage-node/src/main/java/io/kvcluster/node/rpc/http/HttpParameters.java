@@ -7,8 +7,8 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.wire.InvalidRequest;
+import io.kvcluster.node.wire.InvalidRequestException;
 import io.kvcluster.node.wire.Levels;
-import io.kvcluster.node.wire.RefusedException;
 import io.kvcluster.node.wire.RequestRules;
 import java.util.List;
 import java.util.Optional;
@@ -27,15 +27,15 @@ final class HttpParameters {
     static final String KEY = "key";
 
     /** Parameters common to all data endpoints, read by {@link #context}. */
-    private static final List<String> OF_ALL_OPERATIONS = List.of(CONSISTENCY, TIMEOUT);
+    private static final List<String> COMMON_PARAMETERS = List.of(CONSISTENCY, TIMEOUT);
 
     private static final String BASE64URL = "base64url";
 
     private HttpParameters() {}
 
     /** Returns the common parameters followed by the endpoint's own. */
-    static List<String> ofOperations(String... own) {
-        return Stream.concat(OF_ALL_OPERATIONS.stream(), Stream.of(own)).toList();
+    static List<String> withCommonParameters(String... own) {
+        return Stream.concat(COMMON_PARAMETERS.stream(), Stream.of(own)).toList();
     }
 
     /** Parses the request options from the query and headers. */
@@ -87,13 +87,13 @@ final class HttpParameters {
     }
 
     /** Parses a key in a URL: percent-encoded UTF-8, or base64url if keyEncoding selects it. */
-    static Key keyInUrl(String encoded, boolean plusIsBlank, HttpQuery.Parameters query) {
-        return keyInUrl(KEY, encoded, plusIsBlank, query);
+    static Key keyInUrl(String encoded, boolean plusIsSpace, HttpQuery.Parameters query) {
+        return keyInUrl(KEY, encoded, plusIsSpace, query);
     }
 
     /** @param field the field name for error messages */
-    static Key keyInUrl(String field, String encoded, boolean plusIsBlank, HttpQuery.Parameters query) {
-        byte[] bytes = PercentDecoding.bytes(encoded, plusIsBlank)
+    static Key keyInUrl(String field, String encoded, boolean plusIsSpace, HttpQuery.Parameters query) {
+        byte[] bytes = PercentDecoding.bytes(encoded, plusIsSpace)
                 .orElseThrow(() -> badKey(field, encoded, "percent-encoded, with two hex digits after each %"));
         return RequestRules.key(field, keyBytes(field, bytes, query.text(KEY_ENCODING)));
     }
@@ -148,17 +148,17 @@ final class HttpParameters {
         }
     }
 
-    private static RefusedException badKey(String field, String value, String rule) {
+    private static InvalidRequestException badKey(String field, String value, String rule) {
         return refusal(Reason.INVALID_KEY_ENCODING, field, value, rule);
     }
 
-    static RefusedException refusal(Reason reason, String field, String value, String rule) {
+    static InvalidRequestException refusal(Reason reason, String field, String value, String rule) {
         return new InvalidRequest(
                         reason,
                         field,
                         value,
                         rule,
                         field + " '" + InvalidRequest.shorten(value) + "' is invalid: it must be " + rule)
-                .refused();
+                .toException();
     }
 }

@@ -15,12 +15,12 @@ final class HttpProblems {
 
     private HttpProblems() {}
 
-    static HttpAnswer answer(Problem problem) {
-        return answer(problem, HttpJson.newObject());
+    static HttpReply toResponse(Problem problem) {
+        return toResponse(problem, HttpJson.newObject());
     }
 
     /** @param more fields to append to the problem */
-    static HttpAnswer answer(Problem problem, ObjectNode more) {
+    static HttpReply toResponse(Problem problem, ObjectNode more) {
         int status = problem.httpStatus();
         ObjectNode json = HttpJson.newObject();
         json.put("type", "urn:kvcluster:problem:" + dashed(problem.reason()));
@@ -28,14 +28,14 @@ final class HttpProblems {
         json.put("status", status);
         write(problem, json);
         json.setAll(more);
-        HttpAnswer answer = new HttpAnswer(status, CONTENT_TYPE, HttpJson.write(json), Map.of(), false);
+        HttpReply answer = new HttpReply(status, CONTENT_TYPE, HttpJson.write(json), Map.of(), false);
         Object leader = problem.details().get(Problem.LEADER_ADDRESS);
         if (leader != null) {
             // no Retry-After: the client can retry at the leader immediately
-            return answer.with("X-KV-Leader", leader.toString());
+            return answer.withHeader("X-KV-Leader", leader.toString());
         }
         boolean again = problem.effect() == Problem.Effect.NONE && problem.retryable();
-        return again ? answer.with("Retry-After", RETRY_AFTER_SECONDS) : answer;
+        return again ? answer.withHeader("Retry-After", RETRY_AFTER_SECONDS) : answer;
     }
 
     /** Writes the fields common to problem responses and failed batch results. */

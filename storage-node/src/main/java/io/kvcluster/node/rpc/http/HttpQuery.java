@@ -2,7 +2,7 @@ package io.kvcluster.node.rpc.http;
 
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.wire.InvalidRequest;
-import io.kvcluster.node.wire.RefusedException;
+import io.kvcluster.node.wire.InvalidRequestException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * ?consistancy=quorum} would silently use the default consistency level.
  */
 record HttpQuery(String raw) {
-    private static final int PARAMETERS = 16;
+    private static final int MAX_PARAMETERS = 16;
 
     /** @param known the allowed parameters, in the order in which error messages list them */
     Parameters read(List<String> known) {
@@ -21,13 +21,13 @@ record HttpQuery(String raw) {
         if (raw.isEmpty()) {
             return new Parameters(given);
         }
-        String[] pairs = raw.split("&", PARAMETERS + 1);
-        if (pairs.length > PARAMETERS) {
+        String[] pairs = raw.split("&", MAX_PARAMETERS + 1);
+        if (pairs.length > MAX_PARAMETERS) {
             throw refusal(
                     "query",
                     pairs.length + "",
-                    "has more than " + PARAMETERS + " parameters",
-                    PARAMETERS + " parameters");
+                    "has more than " + MAX_PARAMETERS + " parameters",
+                    MAX_PARAMETERS + " parameters");
         }
         for (String pair : pairs) {
             if (pair.isEmpty()) {
@@ -55,15 +55,15 @@ record HttpQuery(String raw) {
                 .orElseThrow(() -> refusal(pair, "", "is not valid percent-encoded UTF-8", "percent-encoded UTF-8"));
     }
 
-    private static RefusedException refusal(String name, String value, String what, String limit) {
+    private static InvalidRequestException refusal(String name, String value, String cause, String limit) {
         String shown = InvalidRequest.shorten(name);
         return new InvalidRequest(
                         Reason.INVALID_PARAMETER,
                         shown,
                         value,
                         limit,
-                        "query parameter '" + shown + "' " + what + " (allowed: " + limit + ")")
-                .refused();
+                        "query parameter '" + shown + "' " + cause + " (allowed: " + limit + ")")
+                .toException();
     }
 
     /** Validated parameters: each is known and occurs once. */

@@ -14,16 +14,16 @@ import java.util.regex.Pattern;
  * none is fully buffered before admission control counts its bytes. Confined to the connection's thread.
  */
 final class HttpReader extends DataReader {
-    private static final int SLICE = 64 * 1024;
+    private static final int SLICE_BYTES = 64 * 1024;
     /** Maximum length of a chunk-size line with its extensions, and of all trailers combined. */
     private static final int LINE_BYTES = 16 * 1024;
 
-    private static final String OLD = " HTTP/1.0";
-    private static final String NEW = " HTTP/1.1";
+    private static final String HTTP_1_0 = " HTTP/1.0";
+    private static final String HTTP_1_1 = " HTTP/1.1";
     private static final Pattern ABSOLUTE =
             Pattern.compile("(?<method>\\S+) https?://[^/?# ]+(?<target>\\S*) HTTP/1\\.1", Pattern.CASE_INSENSITIVE);
 
-    private boolean old;
+    private boolean http10;
     private int chunkLeft;
     private boolean inChunk;
     private boolean afterSlice;
@@ -38,21 +38,22 @@ final class HttpReader extends DataReader {
     }
 
     /** Returns true if the last request line was HTTP/1.0. */
-    boolean isOldVersion() {
-        return old;
+    boolean isHttp10() {
+        return http10;
     }
 
     /** Helidon calls this to read request lines and some header values. */
     @Override
     public byte[] readBytes(int length) {
         byte[] bytes = super.readBytes(length);
-        if (endsWith(bytes, OLD)) {
-            old = true;
-            return target(new String(bytes, 0, length - OLD.length(), StandardCharsets.ISO_8859_1) + NEW);
+        if (endsWith(bytes, HTTP_1_0)) {
+            http10 = true;
+            return toOriginForm(
+                    new String(bytes, 0, length - HTTP_1_0.length(), StandardCharsets.ISO_8859_1) + HTTP_1_1);
         }
-        if (endsWith(bytes, NEW)) {
-            old = false;
-            return startsWithSlash(bytes) ? bytes : target(new String(bytes, StandardCharsets.ISO_8859_1));
+        if (endsWith(bytes, HTTP_1_1)) {
+            http10 = false;
+            return startsWithSlash(bytes) ? bytes : toOriginForm(new String(bytes, StandardCharsets.ISO_8859_1));
         }
         return bytes;
     }
@@ -76,12 +77,12 @@ final class HttpReader extends DataReader {
         return false;
     }
 
-    private static byte[] target(String line) {
+    private static byte[] toOriginForm(String line) {
         Matcher absolute = ABSOLUTE.matcher(line);
         String normal = line;
         if (absolute.matches()) {
             String target = absolute.group("target");
-            normal = absolute.group("method") + " " + (target.startsWith("/") ? target : "/" + target) + NEW;
+            normal = absolute.group("method") + " " + (target.startsWith("/") ? target : "/" + target) + HTTP_1_1;
         }
         return normal.getBytes(StandardCharsets.ISO_8859_1);
     }
@@ -127,7 +128,7 @@ final class HttpReader extends DataReader {
     }
 
     private String slice() {
-        int now = Math.min(chunkLeft, SLICE);
+        int now = Math.min(chunkLeft, SLICE_BYTES);
         chunkLeft -= now;
         inChunk = now > 0;
         return Integer.toHexString(now).toLowerCase(Locale.ROOT);

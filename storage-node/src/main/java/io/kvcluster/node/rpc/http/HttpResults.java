@@ -27,7 +27,7 @@ final class HttpResults {
     static void written(Outcome.Applied applied, ObjectNode json) {
         json.put("version", version(applied.version()));
         json.put("context", Problem.BASE64URL.encodeToString(applied.contextToken()));
-        service(applied.service(), json);
+        writeServedBy(applied.servedBy(), json);
     }
 
     static void read(Outcome.Read read, Outcome.Version shown, ObjectNode json) {
@@ -48,7 +48,7 @@ final class HttpResults {
                 expiresAt(sibling).ifPresent(time -> each.put("expiresAt", time));
             }
         }
-        service(read.service(), json);
+        writeServedBy(read.servedBy(), json);
     }
 
     /** In RFC 3339 form; empty if the value never expires. */
@@ -69,7 +69,7 @@ final class HttpResults {
         });
     }
 
-    private static void service(Outcome.Service service, ObjectNode json) {
+    private static void writeServedBy(Outcome.ServingInfo service, ObjectNode json) {
         json.put("consistency", Levels.name(service.level()));
         json.put("node", service.node());
         json.put("replicas", service.replicas());

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpRoutes {
     interface Endpoint {
-        HttpAnswer answer(HttpCall call);
+        HttpReply handle(HttpCall call);
     }
 
     /** @param path an exact path, or a prefix followed by {key} */
-    private record Route(String method, String path, String about, Endpoint endpoint) {
-        boolean serves(String rawPath) {
+    private record Route(String method, String path, String summary, Endpoint endpoint) {
+        boolean matchesPath(String rawPath) {
             return path.endsWith(KEY)
                     ? rawPath.startsWith(path.substring(0, path.length() - KEY.length()))
                     : rawPath.equals(path);
         }
 
-        boolean hears(String askedMethod) {
+        boolean matchesMethod(String askedMethod) {
             return method.equals(askedMethod) || (method.equals("GET") && askedMethod.equals("HEAD"));
         }
     }
@@ -41,7 +41,7 @@ final class HttpRoutes {
     HttpRoutes(RpcBackend backend, HttpOperations operations) {
         DeleteWarning deleteWarning = new DeleteWarning(backend.cluster());
         HttpKv kv = new HttpKv(operations, deleteWarning);
-        HttpShortForms forms = new HttpShortForms(operations);
+        HttpCompatEndpoints forms = new HttpCompatEndpoints(operations);
         HttpBatch batch = new HttpBatch(operations, deleteWarning);
         HttpKeys keys = new HttpKeys(backend.keys(), backend.finder(), operations);
         HttpCluster cluster = new HttpCluster(backend.info(), backend.cluster());
@@ -78,38 +78,38 @@ final class HttpRoutes {
                         call -> node.index(call, this)));
     }
 
-    HttpAnswer answer(HttpCall call) {
+    HttpReply dispatch(HttpCall call) {
         if (call.method().equals("OPTIONS") && call.path().equals("*")) {
-            return new HttpAnswer(
+            return new HttpReply(
                     204,
                     "application/json",
                     new byte[0],
                     Map.of("Allow", "GET, HEAD, PUT, DELETE, POST, OPTIONS"),
                     false);
         }
-        List<Route> here =
-                routes.stream().filter(route -> route.serves(call.path())).toList();
-        if (here.isEmpty()) {
+        List<Route> matchingRoutes =
+                routes.stream().filter(route -> route.matchesPath(call.path())).toList();
+        if (matchingRoutes.isEmpty()) {
             return unknownPath(call);
         }
-        return here.stream()
-                .filter(route -> route.hears(call.method()))
+        return matchingRoutes.stream()
+                .filter(route -> route.matchesMethod(call.method()))
                 .findFirst()
-                .map(route -> route.endpoint().answer(call))
-                .orElseGet(() -> wrongMethod(call, here));
+                .map(route -> route.endpoint().handle(call))
+                .orElseGet(() -> wrongMethod(call, matchingRoutes));
     }
 
     /** The template of the route that serves the path, such as {@code /kv/{key}}; null if there is none. */
     @Nullable String template(String rawPath) {
         return routes.stream()
-                .filter(route -> route.serves(rawPath))
+                .filter(route -> route.matchesPath(rawPath))
                 .map(Route::path)
                 .findFirst()
                 .orElse(null);
     }
 
     /** Returns true for probe, status and metrics paths, which bypass admission control. */
-    static boolean isAboutTheNode(String path) {
+    static boolean isMonitoringPath(String path) {
         return path.startsWith("/health") || path.equals("/metrics") || path.equals("/status");
     }
 
@@ -118,11 +118,11 @@ final class HttpRoutes {
             ObjectNode each = json.addObject();
             each.put("method", route.method());
             each.put("path", route.path());
-            each.put("about", route.about());
+            each.put("about", route.summary());
         }
     }
 
-    private HttpAnswer unknownPath(HttpCall call) {
+    private HttpReply unknownPath(HttpCall call) {
         String paths = routes.stream().map(Route::path).distinct().collect(Collectors.joining(", "));
         InvalidRequest refusal = new InvalidRequest(
                 Reason.UNKNOWN_PATH,
@@ -132,11 +132,11 @@ final class HttpRoutes {
                 "path '" + InvalidRequest.shorten(call.path()) + "' does not exist; the available paths are " + paths);
         ObjectNode more = HttpJson.newObject();
         list(more.putArray("endpoints"));
-        return HttpProblems.answer(Problem.of(refusal), more);
+        return HttpProblems.toResponse(Problem.of(refusal), more);
     }
 
-    private static HttpAnswer wrongMethod(HttpCall call, List<Route> here) {
-        String allowed = here.stream()
+    private static HttpReply wrongMethod(HttpCall call, List<Route> matchingRoutes) {
+        String allowed = matchingRoutes.stream()
                 .map(Route::method)
                 .flatMap(method -> method.equals("GET") ? Stream.of("GET", "HEAD") : Stream.of(method))
                 .collect(Collectors.joining(", "));
@@ -147,6 +147,6 @@ final class HttpRoutes {
                 allowed,
                 "method '" + InvalidRequest.shorten(call.method())
                         + "' is not allowed for this path; it must be one of " + allowed);
-        return HttpProblems.answer(Problem.of(refusal)).with("Allow", allowed);
+        return HttpProblems.toResponse(Problem.of(refusal)).withHeader("Allow", allowed);
     }
 }

@@ -2,7 +2,7 @@ package io.kvcluster.node.rpc.http;
 
 import io.helidon.common.socket.SocketOptions;
 import io.helidon.webserver.WebServer;
-import io.kvcluster.node.rpc.Admission;
+import io.kvcluster.node.rpc.AdmissionControl;
 import io.kvcluster.node.rpc.Deadlines;
 import io.kvcluster.node.rpc.ListenAddresses;
 import io.kvcluster.node.rpc.ResponseMemory;
@@ -25,10 +25,10 @@ public final class HttpServer {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     private final List<WebServer> servers;
-    private final Admission admission;
+    private final AdmissionControl admission;
     private final ResponseMemory responses;
 
-    private HttpServer(List<WebServer> servers, Admission admission, ResponseMemory responses) {
+    private HttpServer(List<WebServer> servers, AdmissionControl admission, ResponseMemory responses) {
         this.servers = servers;
         this.admission = admission;
         this.responses = responses;
@@ -42,24 +42,24 @@ public final class HttpServer {
     public static HttpServer start(
             ListenAddresses addresses, RpcBackend backend, Clock clock, RpcLimits limits, HttpOrigins origins)
             throws IOException {
-        Admission admission = new Admission(limits);
-        ResponseMemory responses = new ResponseMemory(limits.httpAnswerBytes(), clock);
+        AdmissionControl admission = new AdmissionControl(limits);
+        ResponseMemory responses = new ResponseMemory(limits.httpResponseBytes(), clock);
         HttpOperations operations =
-                new HttpOperations(backend.handler(), new Deadlines(clock), limits.httpAnswerBytes());
-        Function<HttpRoutes, HttpGate> gate = routes ->
-                new HttpGate(routes, origins, admission, responses, clock, limits.bodyTimeout(), backend.tracing());
+                new HttpOperations(backend.handler(), new Deadlines(clock), limits.httpResponseBytes());
+        Function<HttpRoutes, HttpRequestHandler> gate = routes -> new HttpRequestHandler(
+                routes, origins, admission, responses, clock, limits.bodyTimeout(), backend.tracing());
         List<WebServer> servers = new ArrayList<>();
         servers.add(listen(addresses.main(), gate.apply(new HttpRoutes(backend, operations))));
         if (addresses.leader().isPresent()) {
             RpcBackend forwarding = backend.forwardingToLeader();
             servers.add(listen(
                     addresses.leader().get(),
-                    gate.apply(new HttpRoutes(forwarding, operations.through(forwarding.handler())))));
+                    gate.apply(new HttpRoutes(forwarding, operations.withHandler(forwarding.handler())))));
         }
         return new HttpServer(servers, admission, responses);
     }
 
-    private static WebServer listen(InetSocketAddress address, HttpGate gate) throws IOException {
+    private static WebServer listen(InetSocketAddress address, HttpRequestHandler gate) throws IOException {
         WebServer server = WebServer.builder()
                 .bindAddress(address)
                 // The node controls the shutdown order.
@@ -74,7 +74,7 @@ public final class HttpServer {
                         .tcpNoDelay(true)
                         .build())
                 .protocolsDiscoverServices(false)
-                .addConnectionSelector(new HttpConnections(new GateRouting(gate)))
+                .addConnectionSelector(new HttpConnections(new DirectRouting(gate)))
                 .directHandlers(HttpTransportProblems.handlers())
                 .build();
         try {
@@ -90,16 +90,16 @@ public final class HttpServer {
     }
 
     /** Returns the number of in-flight requests. Thread-safe. */
-    public int requests() {
-        return admission.requests();
+    public int inFlightRequests() {
+        return admission.inFlightRequests();
     }
 
     /**
      * Returns the number of requests rejected by admission control or the response memory limit since startup.
      * Thread-safe.
      */
-    public long overloaded() {
-        return admission.refused() + responses.refused();
+    public long overloadRejections() {
+        return admission.rejections() + responses.rejections();
     }
 
     /**

@@ -11,13 +11,13 @@ import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import java.util.List;
 
-/** Formats requests that Helidon rejects before they reach {@link HttpGate} as ordinary problem responses. */
+/** Formats requests that Helidon rejects before they reach {@link HttpRequestHandler} as ordinary problem responses. */
 final class HttpTransportProblems {
     private HttpTransportProblems() {}
 
     static DirectHandlers handlers() {
         DirectHandler handler = (request, event, status, headers, message) -> {
-            HttpAnswer answer = HttpProblems.answer(Problem.of(refusal(status, request.headers())));
+            HttpReply answer = HttpProblems.toResponse(Problem.of(refusal(status, request.headers())));
             return DirectHandler.TransportResponse.builder()
                     .status(Status.create(answer.status()))
                     .header(HeaderNames.CONTENT_TYPE, answer.contentType())
@@ -36,7 +36,7 @@ final class HttpTransportProblems {
         if (status.code() == Status.REQUEST_ENTITY_TOO_LARGE_413.code()) {
             // Content-Length is numeric here; a malformed one causes a different status.
             long length = headers.contentLength().orElse(RpcLimits.BODY_BYTES + 1L);
-            return HttpBody.tooLarge(length).refusal();
+            return HttpBody.tooLarge(length).error();
         }
         if (status.code() == Status.NOT_IMPLEMENTED_501.code() && headers.contains(HeaderNames.TRANSFER_ENCODING)) {
             return HttpParameters.refusal(
@@ -44,7 +44,7 @@ final class HttpTransportProblems {
                             "Transfer-Encoding",
                             String.join(", ", headers.all(HeaderNames.TRANSFER_ENCODING, List::of)),
                             "chunked or omitted")
-                    .refusal();
+                    .error();
         }
         if (headers.contains(HeaderNames.CONTENT_ENCODING)) {
             return HttpParameters.refusal(
@@ -52,7 +52,7 @@ final class HttpTransportProblems {
                             "Content-Encoding",
                             headers.get(HeaderNames.CONTENT_ENCODING).get(),
                             "omitted, because compressed bodies are not supported")
-                    .refusal();
+                    .error();
         }
         return new InvalidRequest(
                 Reason.INVALID_PARAMETER,

@@ -13,11 +13,11 @@ import java.util.Optional;
  * The media type of a body, with charset detection by header and byte order mark.
  *
  * @param name the type in lower case; empty if absent
- * @param declared the charset parameter; empty if absent
+ * @param declaredCharset the charset parameter; empty if absent
  */
-record MediaType(String name, String declared) {
-    private static final int[][] MARKS = {{0xEF, 0xBB, 0xBF}, {0xFE, 0xFF}, {0xFF, 0xFE}};
-    private static final Charset[] MARKED = {
+record MediaType(String name, String declaredCharset) {
+    private static final int[][] BYTE_ORDER_MARKS = {{0xEF, 0xBB, 0xBF}, {0xFE, 0xFF}, {0xFF, 0xFE}};
+    private static final Charset[] BOM_CHARSETS = {
         StandardCharsets.UTF_8, StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE
     };
 
@@ -51,12 +51,12 @@ record MediaType(String name, String declared) {
      * Decodes the body and strips its byte order mark. The charset comes from the mark, then the header, and defaults
      * to UTF-8.
      *
-     * @throws io.kvcluster.node.wire.RefusedException if the charset is unsupported or the body is not valid in it
+     * @throws io.kvcluster.node.wire.InvalidRequestException if the charset is unsupported or the body is not valid in it
      */
     String text(byte[] body) {
-        int mark = mark(body);
-        int from = mark < 0 ? 0 : MARKS[mark].length;
-        Charset charset = mark < 0 ? charset() : MARKED[mark];
+        int mark = bomIndex(body);
+        int from = mark < 0 ? 0 : BYTE_ORDER_MARKS[mark].length;
+        Charset charset = mark < 0 ? charset() : BOM_CHARSETS[mark];
         try {
             return charset.newDecoder()
                     .decode(ByteBuffer.wrap(body, from, body.length - from))
@@ -73,18 +73,19 @@ record MediaType(String name, String declared) {
 
     /** Returns true if the body starts like a JSON object or array. The rest is not checked. */
     boolean beginsAsJson(byte[] body) {
-        int mark = mark(body);
-        int from = mark < 0 ? 0 : MARKS[mark].length;
-        String begin =
-                new String(body, from, Math.min(body.length - from, 4096), mark < 0 ? charset() : MARKED[mark]).strip();
+        int mark = bomIndex(body);
+        int from = mark < 0 ? 0 : BYTE_ORDER_MARKS[mark].length;
+        String begin = new String(
+                        body, from, Math.min(body.length - from, 4096), mark < 0 ? charset() : BOM_CHARSETS[mark])
+                .strip();
         return begin.startsWith("{") || begin.startsWith("[");
     }
 
-    private static int mark(byte[] body) {
-        for (int i = 0; i < MARKS.length; i++) {
-            boolean here = body.length >= MARKS[i].length;
-            for (int j = 0; here && j < MARKS[i].length; j++) {
-                here = (body[j] & 0xFF) == MARKS[i][j];
+    private static int bomIndex(byte[] body) {
+        for (int i = 0; i < BYTE_ORDER_MARKS.length; i++) {
+            boolean here = body.length >= BYTE_ORDER_MARKS[i].length;
+            for (int j = 0; here && j < BYTE_ORDER_MARKS[i].length; j++) {
+                here = (body[j] & 0xFF) == BYTE_ORDER_MARKS[i][j];
             }
             if (here) {
                 return i;
@@ -94,20 +95,20 @@ record MediaType(String name, String declared) {
     }
 
     private Charset charset() {
-        if (declared.isEmpty()) {
+        if (declaredCharset.isEmpty()) {
             return StandardCharsets.UTF_8;
         }
         try {
-            return Charset.forName(declared);
+            return Charset.forName(declaredCharset);
         } catch (IllegalArgumentException unknown) {
             throw new InvalidRequest(
                             Reason.UNSUPPORTED_MEDIA_TYPE,
                             "Content-Type",
-                            declared,
+                            declaredCharset,
                             "utf-8, utf-16, iso-8859-1 or another registered charset",
-                            "charset '" + InvalidRequest.shorten(declared)
+                            "charset '" + InvalidRequest.shorten(declaredCharset)
                                     + "' in Content-Type is not supported; use utf-8")
-                    .refused();
+                    .toException();
         }
     }
 }

@@ -15,7 +15,7 @@ final class PercentDecoding {
     private PercentDecoding() {}
 
     /** Returns empty if the text has a '%' without two hex digits, or a character that must be encoded. */
-    static Optional<byte[]> bytes(String raw, boolean plusIsBlank) {
+    static Optional<byte[]> bytes(String raw, boolean plusIsSpace) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(raw.length());
         for (int i = 0; i < raw.length(); i++) {
             char c = raw.charAt(i);
@@ -31,7 +31,7 @@ final class PercentDecoding {
             } else if (c <= 0x20 || c >= 0x7f) {
                 return Optional.empty();
             } else {
-                out.write(c == '+' && plusIsBlank ? ' ' : c);
+                out.write(c == '+' && plusIsSpace ? ' ' : c);
             }
         }
         return Optional.of(out.toByteArray());

@@ -22,21 +22,21 @@ import org.slf4j.LoggerFactory;
  */
 public final class Experiment {
     private static final Logger LOG = LoggerFactory.getLogger(Experiment.class);
-    private static final long LOOK_EVERY_NANOS = 50_000_000;
-    private static final long MOST_BYTES = 64 * 1024;
+    private static final long POLL_INTERVAL_NANOS = 50_000_000;
+    private static final long MAX_FILE_BYTES = 64 * 1024;
 
     private final Path file;
     private final Clock real;
-    private final List<CutTransport<?>> transports = new ArrayList<>();
+    private final List<FaultInjectingTransport<?>> transports = new ArrayList<>();
     private final List<PowerLossDisk> disks = new ArrayList<>();
-    private volatile InForce inForce;
+    private volatile ActiveFaults active;
     private String lastText;
 
     private Experiment(Path file, Clock real) throws IOException {
         this.file = file;
         this.real = real;
         this.lastText = read();
-        this.inForce = new InForce(Faults.parse(lastText), real.nanos());
+        this.active = new ActiveFaults(Faults.parse(lastText), real.nanos());
     }
 
     /** @throws IOException if the file exists but is unreadable or invalid */
@@ -46,7 +46,7 @@ public final class Experiment {
             LOG.warn(
                     "event=experiment-mode file={}: FAULT INJECTION IS ENABLED; do not use this node for real data",
                     file);
-            experiment.say();
+            experiment.reportApplied();
             return experiment;
         } catch (IllegalArgumentException malformed) {
             throw new IOException("fault file " + file + ": " + malformed.getMessage(), malformed);
@@ -54,15 +54,15 @@ public final class Experiment {
     }
 
     public Clock clock() {
-        return new WrongClock(real, () -> inForce);
+        return new SkewedClock(real, () -> active);
     }
 
     /** Wraps the disk. Call before {@link #start}. */
     public Disk disk(Disk disk) {
         PowerLossDisk powered =
-                new PowerLossDisk(disk, () -> inForce.faults().powerCuts().isPresent());
+                new PowerLossDisk(disk, () -> active.faults().powerCuts().isPresent());
         disks.add(powered);
-        return new FullDisk(powered, () -> inForce.faults());
+        return new FullDisk(powered, () -> active.faults());
     }
 
     /**
@@ -72,45 +72,46 @@ public final class Experiment {
      * @param size returns a frame's size in bytes
      */
     public <F> Transport<F> transport(Transport<F> transport, Loop loop, ToIntFunction<F> size) {
-        CutTransport<F> cut = new CutTransport<>(transport, () -> inForce.faults(), real, loop, size);
+        FaultInjectingTransport<F> cut =
+                new FaultInjectingTransport<>(transport, () -> active.faults(), real, loop, size);
         transports.add(cut);
         return cut;
     }
 
     /** Starts polling the file on the given loop, which must be allowed to block. */
     public void start(Loop loop) {
-        loop.post(() -> look(loop));
+        loop.post(() -> poll(loop));
     }
 
-    private void look(Loop loop) {
-        loop.after(LOOK_EVERY_NANOS, () -> look(loop));
+    private void poll(Loop loop) {
+        loop.schedule(POLL_INTERVAL_NANOS, () -> poll(loop));
         try {
             String text = read();
             if (!text.equals(lastText)) {
                 lastText = text;
-                long powerCuts = inForce.faults().powerCuts().orElse(Long.MAX_VALUE);
-                inForce = new InForce(Faults.parse(text), real.nanos());
-                if (inForce.faults().powerCuts().orElse(0) > powerCuts) {
+                long powerCuts = active.faults().powerCuts().orElse(Long.MAX_VALUE);
+                active = new ActiveFaults(Faults.parse(text), real.nanos());
+                if (active.faults().powerCuts().orElse(0) > powerCuts) {
                     for (PowerLossDisk disk : disks) {
                         disk.cutPower();
                     }
                 }
-                transports.forEach(CutTransport::faultsChanged);
-                say();
+                transports.forEach(FaultInjectingTransport::faultsChanged);
+                reportApplied();
             }
         } catch (IOException | IllegalArgumentException problem) {
             LOG.error(
                     "event=experiment-refused file={} reason=\"{}\" stays=\"{}\"",
                     file,
                     problem.getMessage(),
-                    inForce.faults());
+                    active.faults());
         }
     }
 
     private String read() throws IOException {
         try {
-            if (Files.size(file) > MOST_BYTES) {
-                throw new IOException("fault file " + file + " has more than " + MOST_BYTES + " bytes");
+            if (Files.size(file) > MAX_FILE_BYTES) {
+                throw new IOException("fault file " + file + " has more than " + MAX_FILE_BYTES + " bytes");
             }
             return Files.readString(file);
         } catch (NoSuchFileException healthy) {
@@ -118,8 +119,8 @@ public final class Experiment {
         }
     }
 
-    private void say() throws IOException {
-        LOG.warn("event=experiment faults=\"{}\"", inForce.faults());
+    private void reportApplied() throws IOException {
+        LOG.warn("event=experiment faults=\"{}\"", active.faults());
         Path applied = file.resolveSibling(file.getFileName() + ".applied");
         Path fresh = file.resolveSibling(file.getFileName() + ".applied.new");
         Files.writeString(fresh, lastText);

@@ -31,9 +31,9 @@ record Faults(
         Set<String> hosts,
         OptionalLong freeBytes,
         OptionalLong powerCuts) {
-    private static final long LARGEST_OFFSET_MILLIS = 86_400_000;
-    private static final long LARGEST_DRIFT_PPM = 500_000;
-    private static final long LONGEST_DELAY_MILLIS = 60_000;
+    private static final long MAX_OFFSET_MILLIS = 86_400_000;
+    private static final long MAX_DRIFT_PPM = 500_000;
+    private static final long MAX_DELAY_MILLIS = 60_000;
 
     static final Faults NONE = new Faults(0, 0, Cut.NONE, 0, Set.of(), OptionalLong.empty(), OptionalLong.empty());
 
@@ -73,10 +73,10 @@ record Faults(
             }
         }
         return new Faults(
-                number(lines, "clock.offset-millis", -LARGEST_OFFSET_MILLIS, LARGEST_OFFSET_MILLIS),
-                number(lines, "clock.drift-ppm", -LARGEST_DRIFT_PPM, LARGEST_DRIFT_PPM),
+                number(lines, "clock.offset-millis", -MAX_OFFSET_MILLIS, MAX_OFFSET_MILLIS),
+                number(lines, "clock.drift-ppm", -MAX_DRIFT_PPM, MAX_DRIFT_PPM),
                 cut(lines.getProperty("peers.cut", "none").strip()),
-                number(lines, "peers.delay-millis", 0, LONGEST_DELAY_MILLIS),
+                number(lines, "peers.delay-millis", 0, MAX_DELAY_MILLIS),
                 hosts(lines.getProperty("peers.hosts", "*").strip()),
                 optionalCount(lines, "disk.free-bytes"),
                 optionalCount(lines, "disk.power-cuts"));
@@ -121,24 +121,24 @@ record Faults(
         return hosts;
     }
 
-    boolean losesTo(String host) {
-        return (cut == Cut.TO || cut == Cut.BOTH) && concerns(host);
+    boolean blocksTo(String host) {
+        return (cut == Cut.TO || cut == Cut.BOTH) && appliesTo(host);
     }
 
-    boolean losesFrom(String host) {
-        return (cut == Cut.FROM || cut == Cut.BOTH) && concerns(host);
+    boolean blocksFrom(String host) {
+        return (cut == Cut.FROM || cut == Cut.BOTH) && appliesTo(host);
     }
 
     /** Returns true if either direction is blocked, so that no round trip can complete. */
-    boolean separates(String host) {
-        return cut != Cut.NONE && concerns(host);
+    boolean blocksEitherDirection(String host) {
+        return cut != Cut.NONE && appliesTo(host);
     }
 
     long delayNanos(String host) {
-        return concerns(host) ? delayMillis * 1_000_000 : 0;
+        return appliesTo(host) ? delayMillis * 1_000_000 : 0;
     }
 
-    private boolean concerns(String host) {
+    private boolean appliesTo(String host) {
         return hosts.isEmpty() || hosts.contains(host);
     }
 }

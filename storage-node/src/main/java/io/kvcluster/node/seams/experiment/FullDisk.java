@@ -21,7 +21,7 @@ final class FullDisk implements Disk {
         this.faults = faults;
     }
 
-    private void demand(String name, long bytes) throws DiskFullException {
+    private void requireFreeSpace(String name, long bytes) throws DiskFullException {
         OptionalLong free = faults.get().freeBytes();
         if (free.isPresent() && bytes > free.getAsLong()) {
             throw new DiskFullException(name + ": no space for " + bytes + " bytes, " + free.getAsLong()
@@ -31,7 +31,7 @@ final class FullDisk implements Disk {
 
     @Override
     public DiskFile create(String name, long length) throws IOException {
-        demand(name, length);
+        requireFreeSpace(name, length);
         return new GrowthChecked(name, real.create(name, length));
     }
 
@@ -102,7 +102,7 @@ final class FullDisk implements Disk {
         @Override
         public void write(ByteBuffer from, long position) throws IOException {
             if (faults.get().freeBytes().isPresent()) {
-                demand(name, Math.max(0, position + from.remaining() - file.length()));
+                requireFreeSpace(name, Math.max(0, position + from.remaining() - file.length()));
             }
             file.write(from, position);
         }

@@ -15,12 +15,12 @@ public record HintBounds(int targetHints, long targetBytes, int totalHints, long
     public static final int PAGE_BYTES = 1 << 20;
 
     /** Production defaults. */
-    public static final HintBounds USUAL = new HintBounds(100_000, 512L << 20, 200_000, 1L << 30);
+    public static final HintBounds DEFAULT = new HintBounds(100_000, 512L << 20, 200_000, 1L << 30);
 
     public HintBounds {
-        LogConfig.range("hints.targetHints", targetHints, 1, 10_000_000);
-        LogConfig.range("hints.targetBytes", targetBytes, 1, 1L << 40);
-        LogConfig.range("hints.totalHints", totalHints, 1, 10_000_000);
-        LogConfig.range("hints.totalBytes", totalBytes, 1, 1L << 40);
+        LogConfig.checkRange("hints.targetHints", targetHints, 1, 10_000_000);
+        LogConfig.checkRange("hints.targetBytes", targetBytes, 1, 1L << 40);
+        LogConfig.checkRange("hints.totalHints", totalHints, 1, 10_000_000);
+        LogConfig.checkRange("hints.totalBytes", totalBytes, 1, 1L << 40);
     }
 }

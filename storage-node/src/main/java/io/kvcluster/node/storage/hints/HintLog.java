@@ -36,10 +36,10 @@ public interface HintLog {
     void page(long target, long after, int maxHints, Loop caller, Consumer<PageResult> done);
 
     /** Acknowledges the target's hints with IDs up to {@code upTo}. {@code durable} runs once that is in the log. */
-    void done(long target, long upTo, Loop caller, Runnable durable);
+    void acknowledge(long target, long upTo, Loop caller, Runnable durable);
 
     /** Discards all current hints of the target. Hints appended later are not affected. */
-    void drop(long target, Loop caller, Runnable durable);
+    void discardAll(long target, Loop caller, Runnable durable);
 
     /** Returns recent statistics. Thread-safe. */
     Report report();
@@ -50,7 +50,7 @@ public interface HintLog {
     /** The result of an append. */
     sealed interface AppendResult {
         /** The hint is durable. */
-        record Kept(long id) implements AppendResult {}
+        record Stored(long id) implements AppendResult {}
 
         /**
          * A limit was reached, and nothing was written.
@@ -65,13 +65,13 @@ public interface HintLog {
     /** The result of reading a page. */
     sealed interface PageResult {
         /** Recovery is still running, the disk is busy or compaction moved the hints. Retry later. */
-        record CannotSay(String why) implements PageResult {}
+        record Unavailable(String why) implements PageResult {}
     }
 
     /**
      * A page of hints.
      *
-     * @param upTo the ID to pass to {@link #done} once the whole page is delivered
+     * @param upTo the ID to pass to {@link #acknowledge} once the whole page is delivered
      * @param lost the partitions of corrupt hints on this page, which need anti-entropy repair with the target
      * @param last whether there are currently no further hints
      */

@@ -13,12 +13,12 @@ import java.nio.ByteBuffer;
  * hints with LSNs below the entry's own.
  */
 final class HintPayload {
-    static final int FIXED = 10;
+    static final int PREFIX_BYTES = 10;
 
     private HintPayload() {}
 
-    static byte[] hint(long target, byte[] key, byte[] record) {
-        return ByteBuffer.allocate(FIXED + key.length + record.length)
+    static byte[] encodeHint(long target, byte[] key, byte[] record) {
+        return ByteBuffer.allocate(PREFIX_BYTES + key.length + record.length)
                 .putLong(target)
                 .putShort((short) key.length)
                 .put(key)
@@ -26,7 +26,7 @@ final class HintPayload {
                 .array();
     }
 
-    static byte[] numbers(long target, long number) {
+    static byte[] encodeTargetAndNumber(long target, long number) {
         return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(target)
                 .putLong(number)
@@ -34,34 +34,36 @@ final class HintPayload {
     }
 
     static long target(StoredEntry entry) {
-        return entry.from().getLong(entry.payloadAt());
+        return entry.buffer().getLong(entry.payloadAt());
     }
 
-    static long doneUpTo(StoredEntry done) {
-        return done.from().getLong(done.payloadAt() + Long.BYTES);
+    static long acknowledgedUpTo(StoredEntry done) {
+        return done.buffer().getLong(done.payloadAt() + Long.BYTES);
     }
 
     private static int keyLength(StoredEntry hint) {
-        return hint.from().getShort(hint.payloadAt() + Long.BYTES) & 0xffff;
+        return hint.buffer().getShort(hint.payloadAt() + Long.BYTES) & 0xffff;
     }
 
     /** Returns false if the lengths in the payload are inconsistent, which indicates a newer or faulty writer. */
-    static boolean isWhole(StoredEntry hint) {
-        return hint.payloadBytes() > FIXED && hint.payloadBytes() - FIXED >= keyLength(hint) && keyLength(hint) > 0;
+    static boolean isWellFormed(StoredEntry hint) {
+        return hint.payloadBytes() > PREFIX_BYTES
+                && hint.payloadBytes() - PREFIX_BYTES >= keyLength(hint)
+                && keyLength(hint) > 0;
     }
 
     static Key key(StoredEntry hint) {
-        return Key.of(bytes(hint, FIXED, keyLength(hint)));
+        return Key.of(bytes(hint, PREFIX_BYTES, keyLength(hint)));
     }
 
     static byte[] record(StoredEntry hint) {
-        int before = FIXED + keyLength(hint);
+        int before = PREFIX_BYTES + keyLength(hint);
         return bytes(hint, before, hint.payloadBytes() - before);
     }
 
     private static byte[] bytes(StoredEntry hint, int from, int length) {
         byte[] bytes = new byte[length];
-        hint.from().get(hint.payloadAt() + from, bytes);
+        hint.buffer().get(hint.payloadAt() + from, bytes);
         return bytes;
     }
 }

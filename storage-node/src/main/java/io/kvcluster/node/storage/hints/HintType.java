@@ -13,7 +13,7 @@ enum HintType implements EntryType {
     /** A write held for another store; see {@link HintPayload}. Indexed with the target and the HLC timestamp. */
     HINT(3) {
         @Override
-        public boolean refusable() {
+        public boolean isRejectable() {
             return true;
         }
 
@@ -27,7 +27,7 @@ enum HintType implements EntryType {
         @Override
         public IndexedEntry index(StoredEntry entry) {
             Location nowhere = new Location(entry.at().segment(), 0, 0);
-            return index(entry, nowhere, HintPayload.doneUpTo(entry));
+            return index(entry, nowhere, HintPayload.acknowledgedUpTo(entry));
         }
     };
 
@@ -45,17 +45,17 @@ enum HintType implements EntryType {
     }
 
     @Override
-    public boolean counted() {
+    public boolean isCountedInIndex() {
         return true;
     }
 
     @Override
-    public long group(IndexedEntry entry) {
+    public long summaryKey(IndexedEntry entry) {
         return target(entry);
     }
 
     IndexedEntry index(StoredEntry entry, Location at, long number) {
-        byte[] meta = HintPayload.numbers(HintPayload.target(entry), number);
+        byte[] meta = HintPayload.encodeTargetAndNumber(HintPayload.target(entry), number);
         return new IndexedEntry(this, entry.partition(), entry.lsn(), at, NOTHING, meta);
     }
 

@@ -19,20 +19,20 @@ final class CachedIndex implements Index {
     private final Index file;
     private final EntryTable entries = new EntryTable();
     /** Dirty rows in the order of their first change. Rows that have become clean are skipped. */
-    private final ArrayDeque<Integer> changed = new ArrayDeque<>();
+    private final ArrayDeque<Integer> dirtyRows = new ArrayDeque<>();
 
     private final Bounds bounds;
 
-    /** @param changed maximum number of dirty entries */
-    record Bounds(int entries, int changed, long bytes) {
+    /** @param dirtyEntries maximum number of dirty entries */
+    record Bounds(int entries, int dirtyEntries, long bytes) {
         /** Minimum size of an entry with a typical key. Smaller entries are bounded by their count. */
-        private static final int USUAL_BYTES = 160;
+        private static final int TYPICAL_ENTRY_BYTES = 160;
         /** Bounds the flush at graceful shutdown, which takes about 10 us per entry. */
-        private static final int MOST_CHANGED = 32_768;
+        private static final int MAX_DIRTY_ENTRIES = 32_768;
 
         static Bounds of(long heapBytes) {
-            int entries = (int) Math.clamp(heapBytes / USUAL_BYTES, 1, Integer.MAX_VALUE);
-            return new Bounds(entries, Math.min(entries / 4, MOST_CHANGED), heapBytes);
+            int entries = (int) Math.clamp(heapBytes / TYPICAL_ENTRY_BYTES, 1, Integer.MAX_VALUE);
+            return new Bounds(entries, Math.min(entries / 4, MAX_DIRTY_ENTRIES), heapBytes);
         }
     }
 
@@ -45,13 +45,13 @@ final class CachedIndex implements Index {
     public @Nullable IndexEntry get(int partition, Key key) {
         int row = entries.find(partition, key);
         if (row != EntryTable.NONE) {
-            entries.use(row);
+            entries.markUsed(row);
             return entries.entry(row);
         }
         IndexEntry entry = file.get(partition, key);
         if (entry != null) {
             entries.add(partition, key, entry);
-            keepWithinBounds();
+            evictToBounds();
         }
         return entry;
     }
@@ -61,49 +61,49 @@ final class CachedIndex implements Index {
         int row = entries.find(partition, key);
         if (row == EntryTable.NONE) {
             IndexEntry before = file.get(partition, key);
-            change(entries.add(partition, key, entry));
-            keepWithinBounds();
-            return IndexEntry.placeOf(before);
+            markDirty(entries.add(partition, key, entry));
+            evictToBounds();
+            return IndexEntry.locationOf(before);
         }
         Location before = entries.at(row);
         entries.set(row, entry);
-        entries.use(row);
-        change(row);
+        entries.markUsed(row);
+        markDirty(row);
         return before;
     }
 
-    private void change(int row) {
-        if (!entries.isChanged(row)) {
-            entries.change(row);
-            changed.add(row);
-            if (changed.size() > bounds.changed) {
-                writeOut(changed.remove());
+    private void markDirty(int row) {
+        if (!entries.isDirty(row)) {
+            entries.markDirty(row);
+            dirtyRows.add(row);
+            if (dirtyRows.size() > bounds.dirtyEntries) {
+                flush(dirtyRows.remove());
             }
         }
     }
 
-    private void writeOut(int row) {
-        if (entries.isChanged(row)) {
-            entries.isWrittenOut(row);
+    private void flush(int row) {
+        if (entries.isDirty(row)) {
+            entries.markClean(row);
             file.put(entries.partition(row), entries.key(row), entries.entry(row));
         }
     }
 
-    private void keepWithinBounds() {
+    private void evictToBounds() {
         while (entries.size() > bounds.entries || entries.bytes() > bounds.bytes) {
-            int row = entries.next();
-            writeOut(row);
+            int row = entries.nextVictim();
+            flush(row);
             entries.remove(row);
         }
     }
 
     @Override
-    public List<Row> page(int partition, Optional<Key> after, int limit) {
-        for (Iterator<Integer> all = changed.iterator(); all.hasNext(); ) {
+    public List<IndexRow> page(int partition, Optional<Key> after, int limit) {
+        for (Iterator<Integer> all = dirtyRows.iterator(); all.hasNext(); ) {
             int row = all.next();
-            if (entries.isChanged(row) && entries.partition(row) == partition) {
+            if (entries.isDirty(row) && entries.partition(row) == partition) {
                 all.remove();
-                writeOut(row);
+                flush(row);
             }
         }
         return file.page(partition, after, limit);
@@ -124,14 +124,14 @@ final class CachedIndex implements Index {
     }
 
     @Override
-    public void growAhead(Executor background) {
-        file.growAhead(background);
+    public void preallocate(Executor background) {
+        file.preallocate(background);
     }
 
     @Override
     public void close() {
-        changed.forEach(this::writeOut);
-        changed.clear();
+        dirtyRows.forEach(this::flush);
+        dirtyRows.clear();
         file.close();
     }
 
@@ -141,7 +141,7 @@ final class CachedIndex implements Index {
     }
 
     /** Returns the number of cached entries. */
-    int cached() {
+    int cachedEntries() {
         return entries.size();
     }
 }

@@ -20,7 +20,7 @@ final class EntryTable {
     private static final int LONGS = 5;
     private static final int LSN = 0;
     /** Segment and offset. */
-    private static final int PLACE = 1;
+    private static final int LOCATION = 1;
     /** Length in the log, and partition. */
     private static final int LENGTH = 2;
     /** Hash, and length of the key. */
@@ -29,15 +29,15 @@ final class EntryTable {
     private static final int NEXT = 4;
 
     private static final long USED = 1;
-    private static final long CHANGED = 2;
+    private static final long DIRTY = 2;
 
     private long[] rows = new long[LONGS * 64];
     /** Key and metadata; null for a free row. */
-    private byte[] @Nullable [] texts = new byte[64][];
+    private byte[] @Nullable [] keysAndMeta = new byte[64][];
     /** The first row of each bucket, plus one. */
     private int[] buckets = new int[64];
 
-    private int begun;
+    private int allocatedRows;
     private int free = NONE;
     private int size;
     private int hand = NONE;
@@ -67,7 +67,7 @@ final class EntryTable {
     }
 
     private boolean hasKey(int row, byte[] key) {
-        return Arrays.equals(text(row), 0, low(row, KEY), key, 0, key.length);
+        return Arrays.equals(keyAndMeta(row), 0, low(row, KEY), key, 0, key.length);
     }
 
     // --- row access ---
@@ -77,49 +77,50 @@ final class EntryTable {
     }
 
     Key key(int row) {
-        return Key.of(Arrays.copyOf(text(row), low(row, KEY)));
+        return Key.of(Arrays.copyOf(keyAndMeta(row), low(row, KEY)));
     }
 
     Location at(int row) {
-        return new Location(high(row, PLACE), low(row, PLACE), high(row, LENGTH));
+        return new Location(high(row, LOCATION), low(row, LOCATION), high(row, LENGTH));
     }
 
     IndexEntry entry(int row) {
-        byte[] text = text(row);
-        return new IndexEntry(rows[row * LONGS + LSN], at(row), Arrays.copyOfRange(text, low(row, KEY), text.length));
+        byte[] keyAndMeta = keyAndMeta(row);
+        return new IndexEntry(
+                rows[row * LONGS + LSN], at(row), Arrays.copyOfRange(keyAndMeta, low(row, KEY), keyAndMeta.length));
     }
 
     void set(int row, IndexEntry entry) {
-        byte[] text = text(row);
+        byte[] keyAndMeta = keyAndMeta(row);
         int keyLength = low(row, KEY);
         byte[] meta = entry.meta();
-        if (text.length != keyLength + meta.length) {
-            bytes += keyLength + meta.length - text.length;
-            text = Arrays.copyOf(text, keyLength + meta.length);
-            texts[row] = text;
+        if (keyAndMeta.length != keyLength + meta.length) {
+            bytes += keyLength + meta.length - keyAndMeta.length;
+            keyAndMeta = Arrays.copyOf(keyAndMeta, keyLength + meta.length);
+            keysAndMeta[row] = keyAndMeta;
         }
-        System.arraycopy(meta, 0, text, keyLength, meta.length);
+        System.arraycopy(meta, 0, keyAndMeta, keyLength, meta.length);
         Location at = entry.at();
         rows[row * LONGS + LSN] = entry.lsn();
-        rows[row * LONGS + PLACE] = both(at.segment(), at.offset());
-        rows[row * LONGS + LENGTH] = both(at.length(), low(row, LENGTH));
+        rows[row * LONGS + LOCATION] = pack(at.segment(), at.offset());
+        rows[row * LONGS + LENGTH] = pack(at.length(), low(row, LENGTH));
     }
 
-    /** Records a hit, which makes {@link #next} skip the row once. */
-    void use(int row) {
+    /** Records a hit, which makes {@link #nextVictim} skip the row once. */
+    void markUsed(int row) {
         rows[row * LONGS + NEXT] |= USED;
     }
 
-    boolean isChanged(int row) {
-        return (rows[row * LONGS + NEXT] & CHANGED) != 0;
+    boolean isDirty(int row) {
+        return (rows[row * LONGS + NEXT] & DIRTY) != 0;
     }
 
-    void change(int row) {
-        rows[row * LONGS + NEXT] |= CHANGED;
+    void markDirty(int row) {
+        rows[row * LONGS + NEXT] |= DIRTY;
     }
 
-    void isWrittenOut(int row) {
-        rows[row * LONGS + NEXT] &= ~CHANGED;
+    void markClean(int row) {
+        rows[row * LONGS + NEXT] &= ~DIRTY;
     }
 
     // --- insertion and eviction ---
@@ -130,18 +131,18 @@ final class EntryTable {
         if (row != NONE) {
             free = high(row, NEXT);
         } else {
-            row = begun++;
-            if (row == texts.length) {
+            row = allocatedRows++;
+            if (row == keysAndMeta.length) {
                 grow();
             }
         }
         byte[] bytesOfKey = key.bytes();
         int hash = hash(partition, key);
         int bucket = hash & (buckets.length - 1);
-        texts[row] = bytesOfKey.clone();
-        rows[row * LONGS + LENGTH] = both(0, partition);
-        rows[row * LONGS + KEY] = both(hash, bytesOfKey.length);
-        rows[row * LONGS + NEXT] = both(buckets[bucket] - 1, 0);
+        keysAndMeta[row] = bytesOfKey.clone();
+        rows[row * LONGS + LENGTH] = pack(0, partition);
+        rows[row * LONGS + KEY] = pack(hash, bytesOfKey.length);
+        rows[row * LONGS + NEXT] = pack(buckets[bucket] - 1, 0);
         buckets[bucket] = row + 1;
         size++;
         bytes += ROW_BYTES + bytesOfKey.length;
@@ -159,12 +160,12 @@ final class EntryTable {
             while (high(before, NEXT) != row) {
                 before = high(before, NEXT);
             }
-            rows[before * LONGS + NEXT] = both(after, low(before, NEXT));
+            rows[before * LONGS + NEXT] = pack(after, low(before, NEXT));
         }
-        bytes -= ROW_BYTES + text(row).length;
+        bytes -= ROW_BYTES + keyAndMeta(row).length;
         size--;
-        texts[row] = null;
-        rows[row * LONGS + NEXT] = both(free, 0);
+        keysAndMeta[row] = null;
+        rows[row * LONGS + NEXT] = pack(free, 0);
         free = row;
     }
 
@@ -172,11 +173,11 @@ final class EntryTable {
      * Returns the next row to evict: one that was not used since it was last examined (CLOCK, Corbató 1968). The table
      * must not be empty.
      */
-    int next() {
+    int nextVictim() {
         Invariant.check(size > 0, "cannot evict from an empty cache");
         while (true) {
-            hand = (hand + 1) % begun;
-            if (texts[hand] != null) {
+            hand = (hand + 1) % allocatedRows;
+            if (keysAndMeta[hand] != null) {
                 if ((rows[hand * LONGS + NEXT] & USED) == 0) {
                     return hand;
                 }
@@ -186,34 +187,34 @@ final class EntryTable {
     }
 
     private void grow() {
-        int capacity = 2 * texts.length;
+        int capacity = 2 * keysAndMeta.length;
         rows = Arrays.copyOf(rows, LONGS * capacity);
-        texts = Arrays.copyOf(texts, capacity);
+        keysAndMeta = Arrays.copyOf(keysAndMeta, capacity);
         buckets = new int[capacity];
         for (int row = 0; row < capacity / 2; row++) {
             int bucket = high(row, KEY) & (capacity - 1);
-            rows[row * LONGS + NEXT] = both(buckets[bucket] - 1, low(row, NEXT));
+            rows[row * LONGS + NEXT] = pack(buckets[bucket] - 1, low(row, NEXT));
             buckets[bucket] = row + 1;
         }
     }
 
-    private byte[] text(int row) {
-        byte[] text = texts[row];
-        if (text == null) {
+    private byte[] keyAndMeta(int row) {
+        byte[] keyAndMeta = keysAndMeta[row];
+        if (keyAndMeta == null) {
             throw new IllegalStateException("row " + row + " is free");
         }
-        return text;
+        return keyAndMeta;
     }
 
-    private int high(int row, int which) {
-        return (int) (rows[row * LONGS + which] >>> Integer.SIZE);
+    private int high(int row, int column) {
+        return (int) (rows[row * LONGS + column] >>> Integer.SIZE);
     }
 
-    private int low(int row, int which) {
-        return (int) rows[row * LONGS + which];
+    private int low(int row, int column) {
+        return (int) rows[row * LONGS + column];
     }
 
-    private static long both(int high, int low) {
+    private static long pack(int high, int low) {
         return (long) high << Integer.SIZE | (low & 0xFFFF_FFFFL);
     }
 }

@@ -28,21 +28,21 @@ final class HeapIndex implements Index {
 
     @Override
     public @Nullable Location put(int partition, Key key, IndexEntry entry) {
-        return IndexEntry.placeOf(of(partition).put(key, entry));
+        return IndexEntry.locationOf(of(partition).put(key, entry));
     }
 
     @Override
-    public List<Row> page(int partition, Optional<Key> after, int limit) {
+    public List<IndexRow> page(int partition, Optional<Key> after, int limit) {
         NavigableMap<Key, IndexEntry> rest = after.<NavigableMap<Key, IndexEntry>>map(
                         key -> of(partition).tailMap(key, false))
                 .orElse(of(partition));
-        List<Row> rows = new ArrayList<>();
+        List<IndexRow> rows = new ArrayList<>();
         for (Map.Entry<Key, IndexEntry> each : rest.entrySet()) {
             if (rows.size() == limit) {
                 break;
             }
             IndexEntry entry = each.getValue();
-            rows.add(new Row(each.getKey(), entry.meta(), entry.at(), entry.lsn()));
+            rows.add(new IndexRow(each.getKey(), entry.meta(), entry.at(), entry.lsn()));
         }
         return rows;
     }
@@ -67,7 +67,7 @@ final class HeapIndex implements Index {
     }
 
     @Override
-    public void growAhead(Executor background) {}
+    public void preallocate(Executor background) {}
 
     @Override
     public void close() {}
@@ -77,7 +77,7 @@ final class HeapIndex implements Index {
 
     static final class Factory implements IndexFactory {
         @Override
-        public boolean outlivesTheProcess() {
+        public boolean isPersistent() {
             return false;
         }
 

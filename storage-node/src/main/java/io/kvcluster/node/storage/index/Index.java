@@ -12,15 +12,13 @@ import org.jspecify.annotations.Nullable;
  * a cache of the log: if it throws a {@link RuntimeException}, the store discards and rebuilds it.
  */
 public interface Index {
-    @Nullable
-    IndexEntry get(int partition, Key key);
+    @Nullable IndexEntry get(int partition, Key key);
 
     /** Stores the entry and returns the key's previous location, or null if it had none. */
-    @Nullable
-    Location put(int partition, Key key, IndexEntry entry);
+    @Nullable Location put(int partition, Key key, IndexEntry entry);
 
     /** Returns up to {@code limit} rows with keys greater than {@code after}, in key order. */
-    List<Row> page(int partition, Optional<Key> after, int limit);
+    List<IndexRow> page(int partition, Optional<Key> after, int limit);
 
     void remove(int partition, Key key);
 
@@ -28,7 +26,7 @@ public interface Index {
     Load load(int partition);
 
     /** Preallocates space. Called periodically; blocking work runs on {@code background}. */
-    void growAhead(Executor background);
+    void preallocate(Executor background);
 
     /** Flushes all entries and closes the file. */
     void close();

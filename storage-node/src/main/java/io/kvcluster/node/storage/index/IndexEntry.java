@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public record IndexEntry(long lsn, Location at, byte[] meta) {
     private static final int FIXED = 20;
 
-    static @Nullable Location placeOf(@Nullable IndexEntry entry) {
+    static @Nullable Location locationOf(@Nullable IndexEntry entry) {
         return entry == null ? null : entry.at;
     }
 

@@ -34,7 +34,7 @@ public interface IndexFactory {
     }
 
     /** Returns true if {@link #open} can reopen an index that an earlier process wrote. */
-    boolean outlivesTheProcess();
+    boolean isPersistent();
 
     /** Creates an empty index. The file must not exist. */
     Index create(String file);

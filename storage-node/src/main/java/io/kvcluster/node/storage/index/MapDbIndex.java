@@ -81,7 +81,7 @@ final class MapDbIndex implements Index {
 
     @Override
     public @Nullable Location put(int partition, Key key, IndexEntry entry) {
-        return guarded(() -> IndexEntry.placeOf(entry(of(partition).put(key.bytes(), entry.encode()))));
+        return guarded(() -> IndexEntry.locationOf(entry(of(partition).put(key.bytes(), entry.encode()))));
     }
 
     /**
@@ -108,18 +108,18 @@ final class MapDbIndex implements Index {
     }
 
     @Override
-    public List<Row> page(int partition, Optional<Key> after, int limit) {
+    public List<IndexRow> page(int partition, Optional<Key> after, int limit) {
         return guarded(() -> readPage(partition, after, limit));
     }
 
-    private List<Row> readPage(int partition, Optional<Key> after, int limit) {
+    private List<IndexRow> readPage(int partition, Optional<Key> after, int limit) {
         byte[] low = after.map(Key::bytes).orElse(null);
         Iterator<Map.Entry<byte[], byte[]>> rest = of(partition).entryIterator(low, false, null, false);
-        List<Row> rows = new ArrayList<>();
+        List<IndexRow> rows = new ArrayList<>();
         while (rows.size() < limit && rest.hasNext()) {
             Map.Entry<byte[], byte[]> each = rest.next();
             IndexEntry entry = IndexEntry.decode(each.getValue());
-            rows.add(new Row(Key.of(each.getKey()), entry.meta(), entry.at(), entry.lsn()));
+            rows.add(new IndexRow(Key.of(each.getKey()), entry.meta(), entry.at(), entry.lsn()));
         }
         return rows;
     }
@@ -146,7 +146,7 @@ final class MapDbIndex implements Index {
     }
 
     @Override
-    public void growAhead(Executor background) {
+    public void preallocate(Executor background) {
         long wanted = guarded(store::getTotalSize) + aheadBytes;
         if (volume.length() < wanted && growing.compareAndSet(false, true)) {
             background.execute(() -> {
@@ -193,7 +193,7 @@ final class MapDbIndex implements Index {
         }
 
         @Override
-        public boolean outlivesTheProcess() {
+        public boolean isPersistent() {
             return true;
         }
 

@@ -1,6 +1,6 @@
 package io.kvcluster.node.storage.log;
 
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
@@ -16,12 +16,12 @@ final class ActiveSegmentRecovery implements SegmentScan.Visitor {
     private long durableLsn;
     private long hlcFloor;
     private long lastLsn;
-    private long durableFound;
+    private long durableEntries;
     private int durableEnd = SegmentHeader.BYTES;
     private int end = SegmentHeader.BYTES;
-    private int invalidAfter = SegmentHeader.BYTES;
+    private int lastInvalidEnd = SegmentHeader.BYTES;
     /** Valid entries that are not yet known to be durable. */
-    private final ArrayDeque<Head> tail = new ArrayDeque<>();
+    private final ArrayDeque<Header> tail = new ArrayDeque<>();
 
     /** All arguments come from the segment header. */
     ActiveSegmentRecovery(long firstLsn, long durableLsn, long hlcFloor) {
@@ -32,33 +32,33 @@ final class ActiveSegmentRecovery implements SegmentScan.Visitor {
     }
 
     @Override
-    public void found(Head head, ByteBuffer buffer, int payloadAt) {
+    public void onEntry(Header head, ByteBuffer buffer, int payloadAt) {
         hlcFloor = Math.max(hlcFloor, head.hlc());
         end = head.at().offset() + LogFormat.pad(head.at().length());
-        if (head.type() == LogMark.GROUP) {
-            LogMark.GroupHead group = LogMark.group(buffer, payloadAt);
-            hlcFloor = Math.max(hlcFloor, group.hlcFloor());
-            if (group.durableLsn() > durableLsn) {
-                durableLsn = group.durableLsn();
-                settle();
+        if (head.type() == ControlEntryType.BATCH_HEADER) {
+            ControlEntryType.BatchHeader batchHeader = ControlEntryType.readBatchHeader(buffer, payloadAt);
+            hlcFloor = Math.max(hlcFloor, batchHeader.hlcFloor());
+            if (batchHeader.durableLsn() > durableLsn) {
+                durableLsn = batchHeader.durableLsn();
+                advanceDurableEnd();
             }
             return;
         }
         Invariant.check(head.lsn() > lastLsn, "LSNs must ascend within a segment");
         lastLsn = head.lsn();
         tail.add(head);
-        settle();
+        advanceDurableEnd();
     }
 
     @Override
-    public void invalid(int from, int to) {
-        invalidAfter = Math.max(invalidAfter, to);
+    public void onCorruptRange(int from, int to) {
+        lastInvalidEnd = Math.max(lastInvalidEnd, to);
     }
 
-    private void settle() {
+    private void advanceDurableEnd() {
         while (!tail.isEmpty() && tail.getFirst().lsn() <= durableLsn) {
             Location at = tail.removeFirst().at();
-            durableFound++;
+            durableEntries++;
             durableEnd = at.offset() + LogFormat.pad(at.length());
         }
     }
@@ -88,22 +88,22 @@ final class ActiveSegmentRecovery implements SegmentScan.Visitor {
     }
 
     /** Returns the number of durable entries that are missing from this segment. */
-    long durableMissing() {
-        return durableLsn() - (firstLsn - 1) - durableFound;
+    long missingDurableEntries() {
+        return durableLsn() - (firstLsn - 1) - durableEntries;
     }
 
     /** Returns the number of valid entries that are not known to be durable. */
-    long tailFound() {
+    long tailEntries() {
         return tail.size();
     }
 
     /** Returns true if data written after the durable part is invalid or missing. */
     boolean tailLost() {
-        return invalidAfter > durableEnd || lastLsn - durableLsn() > tail.size();
+        return lastInvalidEnd > durableEnd || lastLsn - durableLsn() > tail.size();
     }
 
     /** Returns true if no loss was detected in either the durable part or the tail. */
-    boolean isWhole() {
-        return durableMissing() == 0 && !tailLost();
+    boolean isIntact() {
+        return missingDurableEntries() == 0 && !tailLost();
     }
 }

@@ -6,37 +6,37 @@ package io.kvcluster.node.storage.log;
  *
  * @param belowLivePercent a sealed segment is compacted when its live percentage is below this value, 1..90
  * @param bytesPerSecond rate at which segments are read while space amplification is low
- * @param restBytes up to this log size, only nearly empty segments are compacted; reduced on a small disk
+ * @param minLogBytes up to this log size, only nearly empty segments are compacted; reduced on a small disk
  */
-public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long restBytes) {
+public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long minLogBytes) {
     /** Live-percentage threshold while free space is below the reserve. */
-    static final int SHORT_OF_SPACE_PERCENT = 90;
+    static final int LOW_SPACE_LIVE_PERCENT = 90;
 
     /**
-     * Live-percentage threshold at {@link #PRESSED_AMPLIFICATION}. Segments just above the normal threshold would
+     * Live-percentage threshold at {@link #HIGH_AMPLIFICATION}. Segments just above the normal threshold would
      * otherwise keep the amplification that high.
      */
-    static final int PRESSED_PERCENT = 65;
+    static final int HIGH_AMPLIFICATION_LIVE_PERCENT = 65;
 
     /**
      * Space amplification up to which compaction runs at its base rate. A segment that is compacted later has less live
      * data to relocate, so the rate stays low while amplification is far from its bound of 2.
      */
-    static final double CALM_AMPLIFICATION = 1.55;
+    static final double LOW_AMPLIFICATION = 1.55;
 
-    static final double PRESSED_AMPLIFICATION = 1.85;
+    static final double HIGH_AMPLIFICATION = 1.85;
     static final double MAX_URGENCY = 16;
 
-    private static final int NEXT_TO_NOTHING_PERCENT = 5;
-    private static final int REST_SHARE_OF_DISK = 32;
+    private static final int NEARLY_EMPTY_LIVE_PERCENT = 5;
+    private static final int MIN_LOG_DISK_DIVISOR = 32;
 
     /** Production defaults. */
-    public static final CompactionBounds USUAL = new CompactionBounds(50, 32L << 20, 192L << 20);
+    public static final CompactionBounds DEFAULT = new CompactionBounds(50, 32L << 20, 192L << 20);
 
     public CompactionBounds {
-        LogConfig.range("compaction.belowLivePercent", belowLivePercent, 1, SHORT_OF_SPACE_PERCENT);
-        LogConfig.range("compaction.bytesPerSecond", bytesPerSecond, 1 << 10, 1L << 40);
-        LogConfig.range("compaction.restBytes", restBytes, 0, 1L << 40);
+        LogConfig.checkRange("compaction.belowLivePercent", belowLivePercent, 1, LOW_SPACE_LIVE_PERCENT);
+        LogConfig.checkRange("compaction.bytesPerSecond", bytesPerSecond, 1 << 10, 1L << 40);
+        LogConfig.checkRange("compaction.restBytes", minLogBytes, 0, 1L << 40);
     }
 
     /** Creates bounds that compact a log of any size. */
@@ -45,35 +45,35 @@ public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long r
     }
 
     /** Returns the total size of sealed segments up to which only nearly empty ones are compacted on this disk. */
-    long rest(long diskBytes) {
-        return Math.min(restBytes, diskBytes / REST_SHARE_OF_DISK);
+    long effectiveMinLogBytes(long diskBytes) {
+        return Math.min(minLogBytes, diskBytes / MIN_LOG_DISK_DIVISOR);
     }
 
     /**
-     * Returns the multiplier for the base rate. It rises linearly from 1 at {@link #CALM_AMPLIFICATION} to its maximum
-     * at {@link #PRESSED_AMPLIFICATION}, so that compaction settles at a rate that matches the write rate.
+     * Returns the multiplier for the base rate. It rises linearly from 1 at {@link #LOW_AMPLIFICATION} to its maximum
+     * at {@link #HIGH_AMPLIFICATION}, so that compaction settles at a rate that matches the write rate.
      */
     static double urgency(long sealedBytes, long liveBytes) {
-        if (sealedBytes <= CALM_AMPLIFICATION * liveBytes) {
+        if (sealedBytes <= LOW_AMPLIFICATION * liveBytes) {
             return 1;
         }
         double amplification = (double) sealedBytes / Math.max(1, liveBytes);
-        double debt = (amplification - CALM_AMPLIFICATION) / (PRESSED_AMPLIFICATION - CALM_AMPLIFICATION);
+        double debt = (amplification - LOW_AMPLIFICATION) / (HIGH_AMPLIFICATION - LOW_AMPLIFICATION);
         return 1 + (MAX_URGENCY - 1) * Math.min(1, debt);
     }
 
     /**
      * Returns the live percentage below which a segment is compacted now.
      *
-     * @param rests whether the log is no larger than {@link #rest}
+     * @param smallLog whether the log is no larger than {@link #effectiveMinLogBytes}
      */
-    int limitPercent(boolean shortOfSpace, boolean rests, double urgency) {
+    int liveThresholdPercent(boolean shortOfSpace, boolean smallLog, double urgency) {
         if (shortOfSpace) {
-            return SHORT_OF_SPACE_PERCENT;
+            return LOW_SPACE_LIVE_PERCENT;
         }
-        if (rests) {
-            return NEXT_TO_NOTHING_PERCENT;
+        if (smallLog) {
+            return NEARLY_EMPTY_LIVE_PERCENT;
         }
-        return urgency >= MAX_URGENCY ? Math.max(belowLivePercent, PRESSED_PERCENT) : belowLivePercent;
+        return urgency >= MAX_URGENCY ? Math.max(belowLivePercent, HIGH_AMPLIFICATION_LIVE_PERCENT) : belowLivePercent;
     }
 }

@@ -2,7 +2,7 @@ package io.kvcluster.node.storage.log;
 
 import io.kvcluster.node.seams.Environment.Worker;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <li>Live entries are relocated, one slice of the segment at a time. Each user switches to the new location once it is
  * durable ({@link SegmentRewrite}).
  * <li>Dead entries are relocated if they still shadow an entry in another segment.
- * <li>When no user references the segment, {@link Ties#end} reports that it can be removed.
+ * <li>When no user references the segment, {@link Host#finishRound} reports that it can be removed.
  * </ol>
  *
  * <p>Any error aborts the round and leaves the segment in place. Entries that were already relocated stay live at their
@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class CompactionRound {
     private static final int SLICE_BYTES = 256 << 10;
-    private static final int KEPT_PER_SLICE = 256;
+    private static final int RETAINED_PER_SLICE = 256;
     private static final String CLOSING = "the store is closing";
     private static final String ONE_TASK = "a compaction round must have only one worker task at a time";
 
     /** The compactor's services and callbacks for a round. */
-    interface Ties {
+    interface Host {
         Worker worker();
 
         Loop loop();
@@ -48,7 +48,7 @@ final class CompactionRound {
         Log.View view();
 
         /** Starts a relocation that is owned by the log loop. */
-        Copies copies(Consumer<Copies.Result> done);
+        Relocation newRelocation(Consumer<Relocation.Result> done);
 
         /** Reports live bytes by segment, or empty if any user cannot count them now. */
         void liveBytes(Consumer<Optional<Map<Integer, Long>>> answer);
@@ -57,59 +57,59 @@ final class CompactionRound {
         Map<Integer, SegmentSummary> summaries();
 
         /** Returns true if the round must abort. */
-        boolean stopped();
+        boolean isStopped();
 
         /** Returns the maximum number of slices in flight. */
-        int slicesAtOnce();
+        int maxSlicesInFlight();
 
         /** Returns the rate-limiting delay after reading the given number of bytes. */
         long pauseNanos(int bytes);
 
         /** Records that a dead entry was retained and is durable at this location. It now counts as live. */
-        void kept(Location at);
+        void onRetained(Location at);
 
-        void rewritten(long bytes);
+        void addRewrittenBytes(long bytes);
 
         /**
          * Finishes the round.
          *
-         * @param why the reason for an abort, or null if the segment can be removed
+         * @param abortReason the reason for an abort, or null if the segment can be removed
          */
-        void end(@Nullable String why);
+        void finishRound(@Nullable String abortReason);
     }
 
     /** A part of the segment. The entries point into {@code bytes}. */
     private record Slice(ByteBuffer bytes, List<StoredEntry> entries) {}
 
-    private record Part(Collection<? extends EntryType> types, SegmentRewrite rewrite) {}
+    private record UserRewrite(Collection<? extends EntryType> types, SegmentRewrite rewrite) {}
 
-    private final Ties ties;
-    private final Sealed victim;
+    private final Host host;
+    private final SealedSegment victim;
     private final LogFormat format;
     private final SegmentScan scan;
-    private final List<Part> parts = new ArrayList<>();
-    private final List<int[]> invalid = new ArrayList<>();
-    private int open;
+    private final List<UserRewrite> parts = new ArrayList<>();
+    private final List<int[]> corruptRanges = new ArrayList<>();
+    private int slicesInFlight;
     private boolean reading;
     private boolean pausing;
-    private boolean more = true;
-    private @Nullable String why;
+    private boolean hasMoreSlices = true;
+    private @Nullable String abortReason;
 
-    CompactionRound(Ties ties, Sealed victim) throws IOException {
-        this.ties = ties;
+    CompactionRound(Host host, SealedSegment victim) throws IOException {
+        this.host = host;
         this.victim = victim;
-        this.format = ties.formats().of(victim.number());
+        this.format = host.formats().of(victim.number());
         this.scan = SegmentScan.inSlices(victim.segment().file(), format, victim.end(), SLICE_BYTES);
-        ties.users().forEach(user -> parts.add(new Part(user.types(), user.beginRewrite())));
+        host.users().forEach(user -> parts.add(new UserRewrite(user.types(), user.beginRewrite())));
     }
 
-    Sealed victim() {
+    SealedSegment victim() {
         return victim;
     }
 
     /** Returns the corrupt byte ranges of the segment. Complete once the round has finished. */
-    List<int[]> invalid() {
-        return invalid;
+    List<int[]> corruptRanges() {
+        return corruptRanges;
     }
 
     boolean isOutdated() {
@@ -118,42 +118,42 @@ final class CompactionRound {
 
     // --- step 1: relocate live entries ---
 
-    void begin() {
+    void start() {
         advance();
     }
 
     /** Reads more slices, moves on to step 2 or aborts, depending on the current state. */
     private void advance() {
-        if (why != null || ties.stopped()) {
-            if (open == 0 && !reading && !pausing) {
-                ties.end(why == null ? CLOSING : why);
+        if (abortReason != null || host.isStopped()) {
+            if (slicesInFlight == 0 && !reading && !pausing) {
+                host.finishRound(abortReason == null ? CLOSING : abortReason);
             }
-        } else if (more) {
-            if (!reading && !pausing && open < ties.slicesAtOnce()) {
-                readSlices(ties.slicesAtOnce() - open);
+        } else if (hasMoreSlices) {
+            if (!reading && !pausing && slicesInFlight < host.maxSlicesInFlight()) {
+                readSlices(host.maxSlicesInFlight() - slicesInFlight);
             }
-        } else if (open == 0 && !pausing) {
-            survivors();
+        } else if (slicesInFlight == 0 && !pausing) {
+            selectRetained();
         }
     }
 
     private void readSlices(int count) {
         reading = true;
-        boolean accepted = ties.worker().offer(() -> {
+        boolean accepted = host.worker().offer(() -> {
             List<Slice> slices = new ArrayList<>();
             try {
                 boolean moreFollows = true;
                 while (moreFollows && slices.size() < count) {
                     List<StoredEntry> entries = new ArrayList<>();
-                    moreFollows = scan.next(SLICE_BYTES, new Collecting(format, entries, invalid));
+                    moreFollows = scan.next(SLICE_BYTES, new EntryCollector(format, entries, corruptRanges));
                     slices.add(new Slice(scan.window(), entries));
                 }
                 boolean notAll = moreFollows;
-                ties.loop().post(() -> sliced(slices, notAll));
+                host.loop().post(() -> onSlicesRead(slices, notAll));
             } catch (IOException failed) {
-                ties.loop().post(() -> {
+                host.loop().post(() -> {
                     abort("failed to read the segment: " + failed);
-                    sliced(slices, false);
+                    onSlicesRead(slices, false);
                 });
             }
         });
@@ -161,27 +161,27 @@ final class CompactionRound {
     }
 
     /** Collects the users' entries. Control entries of a sealed segment are no longer needed. */
-    private record Collecting(LogFormat format, List<StoredEntry> entries, List<int[]> ranges)
+    private record EntryCollector(LogFormat format, List<StoredEntry> entries, List<int[]> ranges)
             implements SegmentScan.Visitor {
         @Override
-        public void found(Head head, ByteBuffer buffer, int payloadAt) {
-            StoredEntry entry = format.entry(head, buffer, payloadAt);
-            if (!(entry.type() instanceof LogMark)) {
+        public void onEntry(Header head, ByteBuffer buffer, int payloadAt) {
+            StoredEntry entry = format.decodeEntry(head, buffer, payloadAt);
+            if (!(entry.type() instanceof ControlEntryType)) {
                 entries.add(entry);
             }
         }
 
         @Override
-        public void invalid(int from, int to) {
+        public void onCorruptRange(int from, int to) {
             ranges.add(new int[] {from, to});
         }
     }
 
-    private void sliced(List<Slice> slices, boolean moreFollows) {
+    private void onSlicesRead(List<Slice> slices, boolean moreFollows) {
         reading = false;
-        more = moreFollows;
+        hasMoreSlices = moreFollows;
         pausing = true;
-        ties.loop().after(ties.pauseNanos(SLICE_BYTES * slices.size()), () -> {
+        host.loop().schedule(host.pauseNanos(SLICE_BYTES * slices.size()), () -> {
             pausing = false;
             advance();
         });
@@ -189,55 +189,55 @@ final class CompactionRound {
     }
 
     private void rewrite(Slice slice) {
-        open++;
-        Copies copies = ties.copies(result -> {
-            scan.free(slice.bytes);
-            copied(result);
-            open--;
+        slicesInFlight++;
+        Relocation relocation = host.newRelocation(result -> {
+            scan.releaseWindow(slice.bytes);
+            onRelocated(result);
+            slicesInFlight--;
             advance();
         });
-        for (Part part : parts) {
-            List<StoredEntry> some = slice.entries.stream()
+        for (UserRewrite part : parts) {
+            List<StoredEntry> batch = slice.entries.stream()
                     .filter(entry -> part.types.contains(entry.type()))
                     .toList();
-            if (!some.isEmpty()) {
-                part.rewrite.rewrite(some, copies);
+            if (!batch.isEmpty()) {
+                part.rewrite.rewrite(batch, relocation);
             }
         }
-        copies.end();
+        relocation.finish();
     }
 
-    private void copied(Copies.Result result) {
-        result.why().ifPresent(this::abort);
-        ties.rewritten(result.bytes());
+    private void onRelocated(Relocation.Result result) {
+        result.failure().ifPresent(this::abort);
+        host.addRewrittenBytes(result.bytes());
     }
 
     private void abort(String reason) {
-        why = why == null ? reason : why;
+        abortReason = abortReason == null ? reason : abortReason;
     }
 
     // --- step 2: retain dead entries that shadow others ---
 
-    private void survivors() {
-        if (parts.stream().noneMatch(part -> part.rewrite.isUndecided())) {
-            check();
+    private void selectRetained() {
+        if (parts.stream().noneMatch(part -> part.rewrite.hasRetentionCandidates())) {
+            verifyAndFinish();
             return;
         }
-        Log.View view = ties.view();
-        List<Sealed> others = new ArrayList<>(view.sealed());
+        Log.View view = host.view();
+        List<SealedSegment> others = new ArrayList<>(view.sealed());
         others.removeIf(other -> other.number() == victim.number());
         summarize(others.iterator(), view.active(), new ArrayList<>());
     }
 
-    private void summarize(Iterator<Sealed> rest, Sealed active, List<SegmentSummary> others) {
+    private void summarize(Iterator<SealedSegment> rest, SealedSegment active, List<SegmentSummary> others) {
         while (rest.hasNext()) {
-            Sealed next = rest.next();
-            SegmentSummary known = ties.summaries().get(next.number());
+            SealedSegment next = rest.next();
+            SegmentSummary known = host.summaries().get(next.number());
             if (known == null) {
-                onWorker(() -> {
-                    SegmentSummary made = summary(next);
+                runOnWorker(() -> {
+                    SegmentSummary made = buildSummary(next);
                     return () -> {
-                        ties.summaries().put(next.number(), made);
+                        host.summaries().put(next.number(), made);
                         others.add(made);
                         summarize(rest, active, others);
                     };
@@ -246,105 +246,105 @@ final class CompactionRound {
             }
             others.add(known);
         }
-        onWorker(() -> {
-            others.add(summary(active));
+        runOnWorker(() -> {
+            others.add(buildSummary(active));
             List<Integer> offsets = new ArrayList<>();
-            parts.forEach(part -> offsets.addAll(part.rewrite.survivors(List.copyOf(others))));
-            return () -> keep(offsets.iterator());
+            parts.forEach(part -> offsets.addAll(part.rewrite.offsetsToRetain(List.copyOf(others))));
+            return () -> retain(offsets.iterator());
         });
     }
 
-    private SegmentSummary summary(Sealed segment) throws IOException {
-        long entries = segment.lastLsn() == Sealed.UNKNOWN
-                ? segment.end() / LogFormat.HEADER
+    private SegmentSummary buildSummary(SealedSegment segment) throws IOException {
+        long entries = segment.lastLsn() == SealedSegment.UNKNOWN
+                ? segment.end() / LogFormat.HEADER_BYTES
                 : segment.lastLsn() - segment.segment().firstLsn() + 1;
         SegmentSummary summary = new SegmentSummary(entries);
-        ties.contents().visit(segment, summary);
+        host.contents().visit(segment, summary);
         return summary;
     }
 
-    private void keep(Iterator<Integer> offsets) {
+    private void retain(Iterator<Integer> offsets) {
         if (!offsets.hasNext()) {
-            check();
+            verifyAndFinish();
             return;
         }
-        onWorker(() -> {
-            List<StoredEntry> some = new ArrayList<>();
-            while (offsets.hasNext() && some.size() < KEPT_PER_SLICE) {
-                some.add(read(offsets.next()));
+        runOnWorker(() -> {
+            List<StoredEntry> batch = new ArrayList<>();
+            while (offsets.hasNext() && batch.size() < RETAINED_PER_SLICE) {
+                batch.add(read(offsets.next()));
             }
             return () -> {
-                Copies copies = ties.copies(result -> {
-                    copied(result);
-                    goOn(() -> keep(offsets));
+                Relocation relocation = host.newRelocation(result -> {
+                    onRelocated(result);
+                    continueUnlessAborted(() -> retain(offsets));
                 });
-                some.forEach(entry -> copies.add(entry, ties::kept));
-                copies.end();
+                batch.forEach(entry -> relocation.add(entry, host::onRetained));
+                relocation.finish();
             };
         });
     }
 
     private StoredEntry read(int offset) throws IOException {
-        ByteBuffer head = ByteBuffer.allocate(LogFormat.HEADER);
+        ByteBuffer head = ByteBuffer.allocate(LogFormat.HEADER_BYTES);
         victim.segment().file().read(head, offset);
         int length = head.hasRemaining() ? -1 : format.claimedLength(head, 0);
         if (length < 0 || length > victim.end() - offset) {
-            throw changed();
+            throw entryChangedError();
         }
         ByteBuffer whole = ByteBuffer.allocate(length);
         victim.segment().file().read(whole, offset);
-        Head found = format.read(whole, 0, offset, length);
+        Header found = format.verifyHeader(whole, 0, offset, length);
         if (found == null) {
-            throw changed();
+            throw entryChangedError();
         }
-        return format.entry(found, whole, LogFormat.HEADER);
+        return format.decodeEntry(found, whole, LogFormat.HEADER_BYTES);
     }
 
-    private IOException changed() {
+    private IOException entryChangedError() {
         return new IOException("an entry of segment " + victim.number() + " changed during compaction");
     }
 
     // --- step 3: verify ---
 
     /** Finishes the round, successfully only if no user still references the segment. */
-    private void check() {
-        ties.liveBytes(answer -> goOn(() -> {
+    private void verifyAndFinish() {
+        host.liveBytes(answer -> continueUnlessAborted(() -> {
             if (answer.isEmpty()) {
-                ties.end("an index is being rebuilt");
+                host.finishRound("an index is being rebuilt");
             } else if (answer.get().getOrDefault(victim.number(), 0L) > 0) {
-                ties.end("the segment holds live records that cannot be read");
+                host.finishRound("the segment holds live records that cannot be read");
             } else {
-                ties.end(null);
+                host.finishRound(null);
             }
         }));
     }
 
     // --- worker tasks ---
 
-    private interface Work {
+    private interface WorkerStep {
         /** Runs on the worker and may block. Returns the continuation for the log loop. */
         Runnable run() throws IOException;
     }
 
-    private void onWorker(Work work) {
-        if (ties.stopped()) {
-            ties.end(CLOSING);
+    private void runOnWorker(WorkerStep work) {
+        if (host.isStopped()) {
+            host.finishRound(CLOSING);
             return;
         }
-        boolean accepted = ties.worker().offer(() -> {
+        boolean accepted = host.worker().offer(() -> {
             try {
                 Runnable next = work.run();
-                ties.loop().post(() -> goOn(next));
+                host.loop().post(() -> continueUnlessAborted(next));
             } catch (IOException failed) {
-                ties.loop().post(() -> ties.end("failed to read the log: " + failed));
+                host.loop().post(() -> host.finishRound("failed to read the log: " + failed));
             }
         });
         Invariant.check(accepted, ONE_TASK);
     }
 
-    private void goOn(Runnable next) {
-        if (why != null || ties.stopped()) {
-            ties.end(why == null ? CLOSING : why);
+    private void continueUnlessAborted(Runnable next) {
+        if (abortReason != null || host.isStopped()) {
+            host.finishRound(abortReason == null ? CLOSING : abortReason);
         } else {
             next.run();
         }

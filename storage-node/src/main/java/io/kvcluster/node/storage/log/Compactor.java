@@ -31,23 +31,23 @@ import org.slf4j.LoggerFactory;
  * <li>The segment's files are deleted after the last reader has released them.
  * </ol>
  */
-final class Compactor implements CompactionRound.Ties {
+final class Compactor implements CompactionRound.Host {
     private static final Logger log = LoggerFactory.getLogger(Compactor.class);
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
      * Slices in flight at maximum urgency. Each slice waits in the queues of the core loops and the log, so the same
      * rate needs more slices under load. Their live bytes bound the compaction data that can be queued ahead of a
      * client's write.
      */
-    private static final int MOST_SLICES = 32;
+    private static final int MAX_SLICES_IN_FLIGHT = 32;
 
-    private static final long DAMAGED_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
      * Dependencies of the compactor.
      *
      * @param files the worker that creates, indexes and deletes segment files
-     * @param owner the owner index of the log loop; see {@link Log#owner}
+     * @param owner the owner index of the log loop; see {@link Log#logLoopOwner}
      */
     record Setup(
             CompactionBounds bounds,
@@ -65,16 +65,16 @@ final class Compactor implements CompactionRound.Ties {
     private final Setup setup;
     private final Map<Integer, SegmentSummary> summaries = new HashMap<>();
     /** Bytes of dead entries that were retained because they shadow other entries, by segment. */
-    private final Map<Integer, Long> kept = new HashMap<>();
+    private final Map<Integer, Long> retainedBytes = new HashMap<>();
 
-    private final Map<Integer, Long> leftAloneUntil = new HashMap<>();
-    private final List<Sealed> leaving = new ArrayList<>();
+    private final Map<Integer, Long> retryAtNanos = new HashMap<>();
+    private final List<SealedSegment> pendingRemovals = new ArrayList<>();
     private SegmentGaps gaps;
     private @Nullable CompactionRound round;
     private double urgency = 1;
     private boolean saving;
     private boolean stopped;
-    private @Nullable Runnable whenQuiet;
+    private @Nullable Runnable onStopped;
     private long rounds;
     private long aborted;
     private long rewrittenBytes;
@@ -94,114 +94,114 @@ final class Compactor implements CompactionRound.Ties {
 
     /** Starts the periodic check. This and the following methods run on the log loop. */
     void start() {
-        setup.loop.after(LOOK_NANOS, this::look);
+        setup.loop.schedule(CHECK_INTERVAL_NANOS, this::checkPeriodically);
     }
 
     /**
      * Stops compaction.
      *
-     * @param quiet runs when no compaction work that changes files is in progress
+     * @param callback runs when no compaction work that changes files is in progress
      */
-    void stop(Runnable quiet) {
+    void stop(Runnable callback) {
         stopped = true;
-        whenQuiet = quiet;
-        setup.log.giveUpCopies();
-        quietly();
+        onStopped = callback;
+        setup.log.cancelRelocations();
+        notifyIfStopped();
     }
 
-    private void quietly() {
-        Runnable then = whenQuiet;
+    private void notifyIfStopped() {
+        Runnable then = onStopped;
         if (then != null && round == null && !saving) {
-            whenQuiet = null;
+            onStopped = null;
             then.run();
         }
     }
 
     // --- segment selection ---
 
-    private void look() {
+    private void checkPeriodically() {
         if (stopped) {
             return;
         }
-        if (!leaving.isEmpty() && !saving) {
-            save();
+        if (!pendingRemovals.isEmpty() && !saving) {
+            saveRemovals();
         }
-        lookNow();
-        setup.loop.after(LOOK_NANOS, this::look);
+        checkNow();
+        setup.loop.schedule(CHECK_INTERVAL_NANOS, this::checkPeriodically);
     }
 
-    private void lookNow() {
+    private void checkNow() {
         if (stopped) {
             return;
         }
         // List the sealed segments before querying the users, so that their counts cover every entry in these segments.
-        List<Sealed> segments = view().sealed();
-        liveBytes(answer -> answer.ifPresent(live -> counted(segments, live)));
+        List<SealedSegment> segments = view().sealed();
+        liveBytes(callback -> callback.ifPresent(live -> selectSegment(segments, live)));
     }
 
     @Override
-    public void liveBytes(Consumer<Optional<Map<Integer, Long>>> answer) {
-        liveBytes(setup.users.iterator(), new TreeMap<>(), answer);
+    public void liveBytes(Consumer<Optional<Map<Integer, Long>>> callback) {
+        liveBytes(setup.users.iterator(), new TreeMap<>(), callback);
     }
 
     private void liveBytes(
-            Iterator<LogUser> rest, Map<Integer, Long> sum, Consumer<Optional<Map<Integer, Long>>> answer) {
+            Iterator<LogUser> rest, Map<Integer, Long> sum, Consumer<Optional<Map<Integer, Long>>> callback) {
         if (!rest.hasNext()) {
-            answer.accept(Optional.of(sum));
+            callback.accept(Optional.of(sum));
             return;
         }
         rest.next().liveBytes(live -> {
             if (live.isEmpty()) {
-                answer.accept(live);
+                callback.accept(live);
                 return;
             }
             live.get().forEach((segment, bytes) -> sum.merge(segment, bytes, Long::sum));
-            liveBytes(rest, sum, answer);
+            liveBytes(rest, sum, callback);
         });
     }
 
-    private void counted(List<Sealed> segments, Map<Integer, Long> named) {
+    private void selectSegment(List<SealedSegment> segments, Map<Integer, Long> referencedBytes) {
         sealedBytes = 0;
         liveBytes = 0;
         double least = 1;
-        Sealed emptiest = null;
-        for (Sealed segment : segments) {
+        SealedSegment emptiest = null;
+        for (SealedSegment segment : segments) {
             int number = segment.number();
-            long live = named.getOrDefault(number, 0L) + kept.getOrDefault(number, 0L);
+            long live = referencedBytes.getOrDefault(number, 0L) + retainedBytes.getOrDefault(number, 0L);
             sealedBytes += segment.end();
             liveBytes += live;
             double ratio = (double) live / segment.end();
-            if (ratio < least && setup.clock.nanos() >= leftAloneUntil.getOrDefault(number, Long.MIN_VALUE)) {
+            if (ratio < least && setup.clock.nanos() >= retryAtNanos.getOrDefault(number, Long.MIN_VALUE)) {
                 least = ratio;
                 emptiest = segment;
             }
         }
-        boolean shortOfSpace = setup.log.shortOfSpace();
-        long rest = setup.bounds.rest(setup.log.diskBytes());
+        boolean shortOfSpace = setup.log.isLowOnSpace();
+        long rest = setup.bounds.effectiveMinLogBytes(setup.log.diskBytes());
         urgency = shortOfSpace
                 ? CompactionBounds.MAX_URGENCY
                 : CompactionBounds.urgency(sealedBytes, Math.max(liveBytes, rest));
         publish();
-        int limit = setup.bounds.limitPercent(shortOfSpace, sealedBytes <= rest, urgency);
+        int limit = setup.bounds.liveThresholdPercent(shortOfSpace, sealedBytes <= rest, urgency);
         boolean mayBegin = round == null && !stopped && 100 * least < limit;
         if (emptiest != null && mayBegin && view().sealed().contains(emptiest)) {
-            begin(emptiest);
+            startRound(emptiest);
         }
     }
 
-    private void begin(Sealed segment) {
+    private void startRound(SealedSegment segment) {
         try {
             CompactionRound next = new CompactionRound(this, segment);
             round = next;
-            next.begin();
+            next.start();
         } catch (IOException failed) {
-            leaveAlone(segment, failed.toString());
+            postpone(segment, failed.toString());
         }
     }
 
-    private void leaveAlone(Sealed segment, String why) {
+    private void postpone(SealedSegment segment, String why) {
         aborted++;
-        leftAloneUntil.put(segment.number(), setup.clock.nanos() + DAMAGED_NANOS);
+        retryAtNanos.put(segment.number(), setup.clock.nanos() + RETRY_DELAY_NANOS);
         log.warn("Segment {} was not compacted: {}", segment.number(), why);
         publish();
     }
@@ -213,18 +213,18 @@ final class Compactor implements CompactionRound.Ties {
     // --- segment removal ---
 
     @Override
-    public void end(@Nullable String why) {
+    public void finishRound(@Nullable String abortReason) {
         CompactionRound ended = round;
         round = null;
         if (ended == null) {
             throw new IllegalStateException("no compaction round is in progress");
         }
-        Sealed victim = ended.victim();
-        if (why != null) {
+        SealedSegment victim = ended.victim();
+        if (abortReason != null) {
             if (!stopped) {
-                leaveAlone(victim, why);
-                if (!ended.invalid().isEmpty()) {
-                    setup.users.forEach(user -> user.damaged(victim, ended.invalid()));
+                postpone(victim, abortReason);
+                if (!ended.corruptRanges().isEmpty()) {
+                    setup.users.forEach(user -> user.onCorruptSegment(victim, ended.corruptRanges()));
                 }
             }
         } else if (ended.isOutdated()) {
@@ -232,22 +232,22 @@ final class Compactor implements CompactionRound.Ties {
         } else {
             remove(victim);
         }
-        quietly();
+        notifyIfStopped();
     }
 
-    private void remove(Sealed victim) {
+    private void remove(SealedSegment victim) {
         gaps = setup.log.remove(victim, gaps);
         summaries.remove(victim.number());
-        kept.remove(victim.number());
-        leftAloneUntil.remove(victim.number());
+        retainedBytes.remove(victim.number());
+        retryAtNanos.remove(victim.number());
         rounds++;
         freedBytes += victim.end();
-        leaving.add(victim);
+        pendingRemovals.add(victim);
         publish();
         if (!saving) {
-            save();
+            saveRemovals();
         }
-        lookNow();
+        checkNow();
     }
 
     /**
@@ -255,16 +255,16 @@ final class Compactor implements CompactionRound.Ties {
      * the next one. Each save includes all earlier removals, so that a segment never disappears while one that was
      * removed earlier is still part of the log.
      */
-    private void save() {
+    private void saveRemovals() {
         SegmentGaps now = gaps;
-        List<Sealed> gone = List.copyOf(leaving);
+        List<SealedSegment> gone = List.copyOf(pendingRemovals);
         saving = setup.files.offer(() -> {
-            boolean saved = saveNow(now);
-            setup.loop.post(() -> saved(gone, saved));
+            boolean saved = writeGaps(now);
+            setup.loop.post(() -> onRemovalsSaved(gone, saved));
         });
     }
 
-    private boolean saveNow(SegmentGaps now) {
+    private boolean writeGaps(SegmentGaps now) {
         try {
             now.save(setup.disk);
             return true;
@@ -276,14 +276,14 @@ final class Compactor implements CompactionRound.Ties {
         }
     }
 
-    private void saved(List<Sealed> gone, boolean saved) {
+    private void onRemovalsSaved(List<SealedSegment> gone, boolean saved) {
         if (!saved) {
             saving = false;
-            quietly();
+            notifyIfStopped();
             return;
         }
-        leaving.removeAll(gone);
-        for (Sealed segment : gone) {
+        pendingRemovals.removeAll(gone);
+        for (SealedSegment segment : gone) {
             segment.segment().readers().retire(() -> {
                 if (!setup.files.offer(() -> delete(segment.segment()))) {
                     log.warn(
@@ -293,19 +293,19 @@ final class Compactor implements CompactionRound.Ties {
             });
         }
         // Queued after the deletions, so that the space check sees their effect and a graceful shutdown waits for them.
-        boolean accepted = setup.files.offer(() -> setup.loop.post(this::deleted));
+        boolean accepted = setup.files.offer(() -> setup.loop.post(this::onFilesDeleted));
         if (!accepted) {
-            deleted();
+            onFilesDeleted();
         }
     }
 
-    private void deleted() {
+    private void onFilesDeleted() {
         saving = false;
-        setup.log.lookAtDisk();
-        if (!stopped && !leaving.isEmpty()) {
-            save();
+        setup.log.checkDiskSpace();
+        if (!stopped && !pendingRemovals.isEmpty()) {
+            saveRemovals();
         }
-        quietly();
+        notifyIfStopped();
     }
 
     private void delete(SegmentFile segment) {
@@ -351,8 +351,8 @@ final class Compactor implements CompactionRound.Ties {
     }
 
     @Override
-    public Copies copies(Consumer<Copies.Result> done) {
-        return new Copies(setup.log, setup.owner, done);
+    public Relocation newRelocation(Consumer<Relocation.Result> done) {
+        return new Relocation(setup.log, setup.owner, done);
     }
 
     @Override
@@ -361,13 +361,13 @@ final class Compactor implements CompactionRound.Ties {
     }
 
     @Override
-    public boolean stopped() {
+    public boolean isStopped() {
         return stopped;
     }
 
     @Override
-    public int slicesAtOnce() {
-        return 1 + (int) ((MOST_SLICES - 1) * (urgency - 1) / (CompactionBounds.MAX_URGENCY - 1));
+    public int maxSlicesInFlight() {
+        return 1 + (int) ((MAX_SLICES_IN_FLIGHT - 1) * (urgency - 1) / (CompactionBounds.MAX_URGENCY - 1));
     }
 
     @Override
@@ -376,12 +376,12 @@ final class Compactor implements CompactionRound.Ties {
     }
 
     @Override
-    public void kept(Location at) {
-        kept.merge(at.segment(), (long) at.bytes(), Long::sum);
+    public void onRetained(Location at) {
+        retainedBytes.merge(at.segment(), (long) at.bytes(), Long::sum);
     }
 
     @Override
-    public void rewritten(long bytes) {
+    public void addRewrittenBytes(long bytes) {
         rewrittenBytes += bytes;
     }
 }

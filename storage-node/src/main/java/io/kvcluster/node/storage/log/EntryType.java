@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * The type of a log entry. Each log user defines its own enum; {@link LogFormats} registers all of them.
  *
  * <p><b>Must</b>: codes are stored on disk and are never reused for another type. 1, 6, 7 and 10 are control entries
- * ({@link LogMark}), 2 and 5 belong to records, 3 and 4 to hints, and 8 and 9 to Raft groups. 11 was never written.
+ * ({@link ControlEntryType}), 2 and 5 belong to records, 3 and 4 to hints, and 8 and 9 to Raft groups. 11 was never written.
  */
 public interface EntryType {
     byte code();
@@ -16,7 +16,7 @@ public interface EntryType {
      * segment that holds the entry has at least this version, so older software rejects the segment instead of treating
      * the entry as corruption.
      */
-    default int since() {
+    default int minFormatVersion() {
         return 1;
     }
 
@@ -24,12 +24,12 @@ public interface EntryType {
      * Returns true if the entry is rejected when the queue or the disk is full, so that the client can retry. Other
      * entries wait for space.
      */
-    default boolean refusable() {
+    default boolean isRejectable() {
         return false;
     }
 
     /** Returns true if the entry is synced before its callback runs, even with Periodic durability. */
-    default boolean forced() {
+    default boolean requiresFsync() {
         return false;
     }
 
@@ -37,7 +37,7 @@ public interface EntryType {
      * Returns true if each entry depends on the earlier ones. Pages of an unsynced tail reach the disk in any order.
      * Such an entry after a hole in the tail was never acknowledged, and recovery discards it.
      */
-    default boolean chained() {
+    default boolean dependsOnEarlierEntries() {
         return false;
     }
 
@@ -45,7 +45,7 @@ public interface EntryType {
      * Returns true if segment index files count entries of this type. This lets a user that scans for its entries at
      * startup skip the many segments that have none.
      */
-    default boolean counted() {
+    default boolean isCountedInIndex() {
         return false;
     }
 
@@ -55,7 +55,7 @@ public interface EntryType {
     }
 
     /** Returns the key under which a {@link SegmentSummary} tracks the first and last LSN of entries of this type. */
-    default long group(IndexedEntry entry) {
+    default long summaryKey(IndexedEntry entry) {
         return entry.partition();
     }
 }

@@ -6,9 +6,9 @@ package io.kvcluster.node.storage.log;
 public final class Invariant {
     private Invariant() {}
 
-    public static void check(boolean condition, String why) {
+    public static void check(boolean condition, String message) {
         if (!condition) {
-            throw new IllegalStateException("invariant violated: " + why);
+            throw new IllegalStateException("invariant violated: " + message);
         }
     }
 }

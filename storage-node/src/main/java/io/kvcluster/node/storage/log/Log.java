@@ -29,21 +29,21 @@ public final class Log {
     private final Setup setup;
     private final RecoveredLog recovered;
     private final Loop loop;
-    private final int owner;
-    private final Worker files;
+    private final int logLoopOwner;
+    private final Worker fileWorker;
     private final LogWriter writer;
     private final SegmentContents contents;
     private final LogReader reader;
-    private @Nullable Worker compaction;
+    private @Nullable Worker compactionWorker;
     private @Nullable Compactor compactor;
 
     /**
      * Configuration and callbacks that the store provides.
      *
      * @param incarnation the store's incarnation, written to segment headers
-     * @param failed called on the log loop after an I/O error. The log has stopped, pending entries get no callback,
+     * @param onFailure called on the log loop after an I/O error. The log has stopped, pending entries get no callback,
      *     and the state on disk is unknown
-     * @param damaged called on the log loop when indexing a segment finds corruption
+     * @param onDamage called on the log loop when indexing a segment finds corruption
      */
     public record Setup(
             LogConfig config,
@@ -51,35 +51,35 @@ public final class Log {
             LogFormats formats,
             long storeId,
             int incarnation,
-            GroupListener listener,
-            Consumer<IOException> failed,
-            Consumer<Damage> damaged) {}
+            FsyncListener listener,
+            Consumer<IOException> onFailure,
+            Consumer<Damage> onDamage) {}
 
     /** Observes each fsync. */
-    public interface GroupListener {
+    public interface FsyncListener {
         /**
          * Reports the number of entries that an fsync covered, and its duration. Runs on the log loop and must be
          * cheap.
          */
-        void groupDurable(int entries, long nanos);
+        void onFsync(int entries, long nanos);
     }
 
-    /** @param owners the loops that run entry callbacks. The log loop is added after them; see {@link #owner} */
+    /** @param owners the loops that run entry callbacks. The log loop is added after them; see {@link #logLoopOwner} */
     public Log(Setup setup, RecoveredLog recovered, Loop[] owners) throws IOException {
         this.setup = setup;
         this.recovered = recovered;
         this.loop = setup.environment.newLoop("log", setup.config.queueEntries());
-        this.owner = owners.length;
-        this.files = setup.environment.newWorker("log-files", 1, 1_024);
+        this.logLoopOwner = owners.length;
+        this.fileWorker = setup.environment.newWorker("log-files", 1, 1_024);
         Loop[] all = Arrays.copyOf(owners, owners.length + 1);
-        all[owner] = loop;
-        this.writer = new LogWriter(setup, loop, all, files, recovered, this::index);
+        all[logLoopOwner] = loop;
+        this.writer = new LogWriter(setup, loop, all, fileWorker, recovered, this::index);
         this.contents = new SegmentContents(setup.environment.disk(), setup.formats);
         this.reader = new LogReader(setup.formats, writer.segments());
     }
 
     /** Registers all log users. Compaction queries them in the given order. */
-    public void serve(List<LogUser> users) {
+    public void registerUsers(List<LogUser> users) {
         for (EntryType type : setup.formats.types()) {
             long served =
                     users.stream().filter(user -> user.types().contains(type)).count();
@@ -87,19 +87,19 @@ public final class Log {
                     served == 1,
                     "each entry type must have exactly one log user, or compaction would lose its entries");
         }
-        compaction = setup.environment.newWorker("log-compaction", 1, 16);
+        compactionWorker = setup.environment.newWorker("log-compaction", 1, 16);
         compactor = new Compactor(
                 new Compactor.Setup(
                         setup.config.compaction(),
                         setup.environment.disk(),
                         setup.environment.clock(),
                         loop,
-                        compaction,
-                        files,
+                        compactionWorker,
+                        fileWorker,
                         writer,
                         contents,
                         setup.formats,
-                        owner,
+                        logLoopOwner,
                         users),
                 recovered.gaps());
     }
@@ -126,7 +126,7 @@ public final class Log {
     }
 
     /** Indexes one segment at a time, so that the worker can allocate new segments in between. */
-    private void indexNext(Iterator<Sealed> rest, Runnable then) {
+    private void indexNext(Iterator<SealedSegment> rest, Runnable then) {
         if (rest.hasNext()) {
             index(rest.next(), () -> indexNext(rest, then));
         } else {
@@ -134,15 +134,15 @@ public final class Log {
         }
     }
 
-    private void index(Sealed sealed) {
+    private void index(SealedSegment sealed) {
         index(sealed, () -> {});
     }
 
-    private void index(Sealed sealed, Runnable then) {
-        boolean accepted = files.offer(() -> {
+    private void index(SealedSegment sealed, Runnable then) {
+        boolean accepted = fileWorker.offer(() -> {
             try {
                 Optional<Damage> damage = contents.index(sealed);
-                damage.ifPresent(found -> loop.post(() -> setup.damaged.accept(found)));
+                damage.ifPresent(found -> loop.post(() -> setup.onDamage.accept(found)));
             } catch (IOException failed) {
                 log.warn(
                         "Failed to write the index file of segment {}; the segment will be scanned instead",
@@ -167,8 +167,8 @@ public final class Log {
     }
 
     /** Returns the owner index for entries whose callbacks run on {@link #loop}. */
-    public int owner() {
-        return owner;
+    public int logLoopOwner() {
+        return logLoopOwner;
     }
 
     /**
@@ -181,35 +181,35 @@ public final class Log {
     }
 
     /**
-     * Like {@link #append}, but does not wake the writer. Queue several entries, then use {@link #call} once.
+     * Like {@link #append}, but does not wake the writer. Queue several entries, then use {@link #wakeWriter} once.
      * Thread-safe.
      */
-    public Optional<Refusal> offer(LogEntry entry) {
-        return writer.offer(entry);
+    public Optional<Refusal> enqueue(LogEntry entry) {
+        return writer.enqueue(entry);
     }
 
     /** Wakes the writer to process the queued entries. Thread-safe. */
-    public void call() {
-        writer.call();
+    public void wakeWriter() {
+        writer.wake();
     }
 
     /** Durably ensures that {@link RecoveredLog#hlcFloor} is at least {@code upTo} after any restart. Thread-safe. */
-    public void reserveHlc(long upTo, LogEntry.End end) {
-        LogEntry reservation = LogEntry.of(LogMark.METADATA, 0, 0, upTo, new byte[] {1}, end);
-        writer.append(reservation).ifPresent(end::refused);
+    public void reserveHlc(long upTo, LogEntry.Callback callback) {
+        LogEntry reservation = LogEntry.of(ControlEntryType.HLC_RESERVATION, 0, 0, upTo, new byte[] {1}, callback);
+        writer.append(reservation).ifPresent(callback::onRefused);
     }
 
     /**
-     * Records that this store has discarded a write that other stores may hold. This sets {@link LogEnd#forgot}, as
+     * Records that this store has discarded a write that other stores may hold. This sets {@link LogEnd#discardedWrites}, as
      * does the rejection of an entry that was already queued. Thread-safe.
      */
-    public void forgets() {
-        writer.forgets();
+    public void markWritesDiscarded() {
+        writer.markWritesDiscarded();
     }
 
     /** Starts a relocation on behalf of a log user. Its callbacks, including {@code done}, run on the owner's loop. */
-    public Copies copies(int owner, Consumer<Copies.Result> done) {
-        return new Copies(writer, owner, done);
+    public Relocation newRelocation(int owner, Consumer<Relocation.Result> done) {
+        return new Relocation(writer, owner, done);
     }
 
     // --- reading ---
@@ -224,13 +224,13 @@ public final class Log {
     }
 
     /** Visits the indexed entries of a segment and returns the damage found, if any. Blocks. */
-    public Optional<Damage> visit(Sealed segment, EntryVisitor visitor) throws IOException {
+    public Optional<Damage> visit(SealedSegment segment, EntryVisitor visitor) throws IOException {
         return contents.visit(segment, visitor);
     }
 
     /**
      * Scans the log in the background so that a user can restore its state at startup. Segments without {@link
-     * EntryType#counted} entries are skipped.
+     * EntryType#isCountedInIndex} entries are skipped.
      *
      * <p>The visitor runs on a worker. Failed reads are retried, so it may receive an entry twice. Call on the log
      * loop, where {@code then} also runs.
@@ -239,7 +239,7 @@ public final class Log {
         recover(found.all().iterator(), visitor, then);
     }
 
-    private void recover(Iterator<Sealed> rest, EntryVisitor visitor, Runnable then) {
+    private void recover(Iterator<SealedSegment> rest, EntryVisitor visitor, Runnable then) {
         if (rest.hasNext()) {
             recover(rest.next(), visitor, () -> recover(rest, visitor, then));
         } else {
@@ -247,14 +247,14 @@ public final class Log {
         }
     }
 
-    private void recover(Sealed segment, EntryVisitor visitor, Runnable then) {
-        Runnable again = () -> loop.after(RETRY_NANOS, () -> recover(segment, visitor, then));
-        boolean accepted = files.offer(() -> {
+    private void recover(SealedSegment segment, EntryVisitor visitor, Runnable then) {
+        Runnable again = () -> loop.schedule(RETRY_NANOS, () -> recover(segment, visitor, then));
+        boolean accepted = fileWorker.offer(() -> {
             try {
                 Optional<Damage> damage = contents.visitCounted(segment, visitor);
                 loop.post(() -> {
                     // report damage first, so that the user does not treat its state as complete
-                    damage.ifPresent(setup.damaged);
+                    damage.ifPresent(setup.onDamage);
                     then.run();
                 });
             } catch (IOException failed) {
@@ -268,8 +268,8 @@ public final class Log {
     }
 
     /** Runs the task on the compaction worker. Returns false if its queue is full. Thread-safe. */
-    public boolean onCompaction(Runnable task) {
-        Worker present = compaction;
+    public boolean runOnCompactionWorker(Runnable task) {
+        Worker present = compactionWorker;
         return present != null && present.offer(task);
     }
 
@@ -281,8 +281,8 @@ public final class Log {
     }
 
     /** Returns the number of queued entries. */
-    public int depth() {
-        return writer.depth();
+    public int queueDepth() {
+        return writer.queueDepth();
     }
 
     public LogReport report() {
@@ -298,15 +298,15 @@ public final class Log {
         return writer.headroomBytes();
     }
 
-    public CompactionReport compaction() {
+    public CompactionReport compactionReport() {
         return compactor().report();
     }
 
     // --- shutdown ---
 
     /** Stops compaction. The callback runs on the log loop once compaction no longer changes files. Thread-safe. */
-    public void stopCompaction(Runnable quiet) {
-        loop.post(() -> compactor().stop(quiet));
+    public void stopCompaction(Runnable onStopped) {
+        loop.post(() -> compactor().stop(onStopped));
     }
 
     /** Rejects new entries, writes and syncs the queued ones, then runs {@code done} on the log loop. Thread-safe. */
@@ -316,23 +316,23 @@ public final class Log {
 
     /** Releases the workers of a closed log and returns its end position. May be called on any thread. */
     public LogEnd release() {
-        Sealed active = view().active();
-        files.close();
-        if (compaction != null) {
-            compaction.close();
+        SealedSegment active = view().active();
+        fileWorker.close();
+        if (compactionWorker != null) {
+            compactionWorker.close();
         }
-        return new LogEnd(durableLsn(), active.number(), active.end(), writer.forgot());
+        return new LogEnd(durableLsn(), active.number(), active.end(), writer.discardedWrites());
     }
 
     /** A snapshot of the log. {@code active} covers only the data that was written when the snapshot was taken. */
-    public record View(List<Sealed> sealed, Sealed active) {
+    public record View(List<SealedSegment> sealed, SealedSegment active) {
         public View {
             sealed = List.copyOf(sealed);
         }
 
         /** Returns all segments in log order. */
-        public List<Sealed> all() {
-            List<Sealed> all = new ArrayList<>(sealed);
+        public List<SealedSegment> all() {
+            List<SealedSegment> all = new ArrayList<>(sealed);
             all.add(active);
             return all;
         }

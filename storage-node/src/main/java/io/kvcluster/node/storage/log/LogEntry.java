@@ -4,38 +4,38 @@ import java.nio.ByteBuffer;
 
 /** An entry to be appended to the log. */
 public abstract class LogEntry {
-    private static final byte[] NOTHING = {};
-    static final End IGNORED = new End() {
+    private static final byte[] EMPTY_PAYLOAD = {};
+    static final Callback NO_CALLBACK = new Callback() {
         @Override
-        public void durable(Head head) {}
+        public void onDurable(Header head) {}
 
         @Override
-        public void refused(Refusal why) {}
+        public void onRefused(Refusal why) {}
     };
 
     private final EntryType type;
     private final int owner;
     private final int partition;
     private final long hlc;
-    private final End end;
+    private final Callback callback;
 
     /**
-     * @param owner index of the loop that runs the callback: a core loop, or {@link Log#owner} for the log loop
+     * @param owner index of the loop that runs the callback: a core loop, or {@link Log#logLoopOwner} for the log loop
      * @param hlc the highest HLC timestamp in the entry; timestamps up to it are not issued again after a restart
      */
-    protected LogEntry(EntryType type, int owner, int partition, long hlc, End end) {
+    protected LogEntry(EntryType type, int owner, int partition, long hlc, Callback callback) {
         this.type = type;
         this.owner = owner;
         this.partition = partition;
         this.hlc = hlc;
-        this.end = end;
+        this.callback = callback;
     }
 
     /** Receives the result of an append. Exactly one method is called, once, on the owner's loop. */
-    public interface End {
-        void durable(Head head);
+    public interface Callback {
+        void onDurable(Header header);
 
-        void refused(Refusal why);
+        void onRefused(Refusal reason);
     }
 
     /** The reason that an entry was not written. */
@@ -51,29 +51,29 @@ public abstract class LogEntry {
     }
 
     /** Creates an entry with an already encoded payload. */
-    public static LogEntry of(EntryType type, int owner, int partition, long hlc, byte[] payload, End end) {
-        return new Ready(type, type.since(), owner, partition, hlc, payload, end);
+    public static LogEntry of(EntryType type, int owner, int partition, long hlc, byte[] payload, Callback callback) {
+        return new EncodedEntry(type, type.minFormatVersion(), owner, partition, hlc, payload, callback);
     }
 
     /** Creates an entry that relocates {@code entry} during compaction. */
-    static LogEntry copy(StoredEntry entry, int owner, End end) {
-        return new Ready(
-                LogMark.REWRITTEN,
-                entry.type().since(),
+    static LogEntry relocationOf(StoredEntry entry, int owner, Callback callback) {
+        return new EncodedEntry(
+                ControlEntryType.RELOCATED,
+                entry.type().minFormatVersion(),
                 owner,
                 entry.partition(),
                 entry.hlc(),
-                LogMark.rewritten(entry),
-                end);
+                ControlEntryType.relocatedPayload(entry),
+                callback);
     }
 
     /** Creates an entry without content, whose batch header records that the preceding batch is durable. */
     static LogEntry idleMark() {
-        return of(LogMark.IDLE_MARK, 0, 0, 0, NOTHING, IGNORED);
+        return of(ControlEntryType.IDLE_MARK, 0, 0, 0, EMPTY_PAYLOAD, NO_CALLBACK);
     }
 
     /** Returns the size in the log of an entry with this payload size. */
-    public static int bytes(int payloadBytes) {
+    public static int sizeInLog(int payloadBytes) {
         return LogFormat.size(payloadBytes);
     }
 
@@ -94,9 +94,9 @@ public abstract class LogEntry {
         return type;
     }
 
-    /** Like {@link EntryType#since}. For a relocated entry, returns the version that the original needs. */
-    int since() {
-        return type.since();
+    /** Like {@link EntryType#minFormatVersion}. For a relocated entry, returns the version that the original needs. */
+    int minFormatVersion() {
+        return type.minFormatVersion();
     }
 
     final int owner() {
@@ -111,36 +111,43 @@ public abstract class LogEntry {
         return hlc;
     }
 
-    final End end() {
-        return end;
+    final Callback callback() {
+        return callback;
     }
 
-    /** Like {@link EntryType#forced}, but can be overridden per entry. */
-    protected boolean isForced() {
-        return type.forced();
+    /** Like {@link EntryType#requiresFsync}, but can be overridden per entry. */
+    protected boolean requiresFsync() {
+        return type.requiresFsync();
     }
 
     /**
      * Returns true for entries relocated by compaction. Compaction frees more than it writes, so only these entries may
      * use up the entire reserve.
      */
-    final boolean isCopy() {
-        return type == LogMark.REWRITTEN;
+    final boolean isRelocation() {
+        return type == ControlEntryType.RELOCATED;
     }
 
-    private static final class Ready extends LogEntry {
-        private final int since;
+    private static final class EncodedEntry extends LogEntry {
+        private final int minFormatVersion;
         private final byte[] payload;
 
-        private Ready(EntryType type, int since, int owner, int partition, long hlc, byte[] payload, End end) {
-            super(type, owner, partition, hlc, end);
-            this.since = since;
+        private EncodedEntry(
+                EntryType type,
+                int minFormatVersion,
+                int owner,
+                int partition,
+                long hlc,
+                byte[] payload,
+                Callback callback) {
+            super(type, owner, partition, hlc, callback);
+            this.minFormatVersion = minFormatVersion;
             this.payload = payload;
         }
 
         @Override
-        int since() {
-            return since;
+        int minFormatVersion() {
+            return minFormatVersion;
         }
 
         @Override
@@ -155,9 +162,9 @@ public abstract class LogEntry {
     }
 
     /** The decoded header of an entry, with its location. */
-    public record Head(EntryType type, int partition, long lsn, long hlc, Location at) {
+    public record Header(EntryType type, int partition, long lsn, long hlc, Location at) {
         int payloadBytes() {
-            return at.length() - LogFormat.HEADER;
+            return at.length() - LogFormat.HEADER_BYTES;
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.kvcluster.node.storage.log;
 
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * secret chosen when the store was created, and the CRC covers the offset.
  */
 final class LogFormat {
-    static final int HEADER = 32;
+    static final int HEADER_BYTES = 32;
     static final int ALIGN = 8;
     /** Upper bound on the size of an entry, regardless of the segment size. */
     static final int MAX_ENTRY_BYTES = 32 << 20;
@@ -54,7 +54,7 @@ final class LogFormat {
 
     /** Returns the padded size of an entry with this payload size. */
     static int size(int payloadBytes) {
-        return pad(HEADER + payloadBytes);
+        return pad(HEADER_BYTES + payloadBytes);
     }
 
     static int pad(int bytes) {
@@ -66,9 +66,9 @@ final class LogFormat {
      *
      * @param offset the segment offset that corresponds to {@code start}
      */
-    Head close(ByteBuffer buffer, int start, int offset, EntryType type, int partition, long lsn, long hlc) {
+    Header finishEntry(ByteBuffer buffer, int start, int offset, EntryType type, int partition, long lsn, long hlc) {
         int length = buffer.position() - start;
-        buffer.putInt(start + LENGTH_AT, length - HEADER);
+        buffer.putInt(start + LENGTH_AT, length - HEADER_BYTES);
         buffer.put(start + TYPE_AT, type.code());
         buffer.put(start + TYPE_AT + 1, (byte) 0);
         buffer.putShort(start + MARK_AT, mark);
@@ -79,7 +79,7 @@ final class LogFormat {
         while (buffer.position() % ALIGN != start % ALIGN) {
             buffer.put((byte) 0);
         }
-        return new Head(type, partition, lsn, hlc, new Location(segment, offset, length));
+        return new Header(type, partition, lsn, hlc, new Location(segment, offset, length));
     }
 
     /**
@@ -91,19 +91,18 @@ final class LogFormat {
             return -1;
         }
         int payload = buffer.getInt(at + LENGTH_AT);
-        return payload < 0 || payload > MAX_ENTRY_BYTES - HEADER ? -1 : HEADER + payload;
+        return payload < 0 || payload > MAX_ENTRY_BYTES - HEADER_BYTES ? -1 : HEADER_BYTES + payload;
     }
 
     /** Verifies the entry at {@code at} and returns its header, or null if it is corrupt. */
-    @Nullable
-    Head read(ByteBuffer buffer, int at, int offset, int length) {
+    @Nullable Header verifyHeader(ByteBuffer buffer, int at, int offset, int length) {
         EntryType type = formats.type(buffer.get(at + TYPE_AT));
         if (type == null
                 || claimedLength(buffer, at) != length
                 || buffer.getInt(at + CRC_AT) != crc(buffer, at, offset, length)) {
             return null;
         }
-        return new Head(
+        return new Header(
                 type,
                 buffer.getInt(at + PARTITION_AT),
                 buffer.getLong(at + LSN_AT),
@@ -116,8 +115,8 @@ final class LogFormat {
      *
      * @param payloadAt position of the payload in {@code buffer}
      */
-    StoredEntry entry(Head head, ByteBuffer buffer, int payloadAt) {
-        if (head.type() != LogMark.REWRITTEN) {
+    StoredEntry decodeEntry(Header head, ByteBuffer buffer, int payloadAt) {
+        if (head.type() != ControlEntryType.RELOCATED) {
             return new StoredEntry(
                     head.type(),
                     head.partition(),
@@ -128,9 +127,9 @@ final class LogFormat {
                     payloadAt,
                     head.payloadBytes());
         }
-        EntryType type = formats.type(buffer.get(payloadAt + LogMark.REWRITTEN_TYPE_AT));
+        EntryType type = formats.type(buffer.get(payloadAt + ControlEntryType.RELOCATED_TYPE_AT));
         Invariant.check(
-                type != null && type != LogMark.REWRITTEN,
+                type != null && type != ControlEntryType.RELOCATED,
                 "a relocated entry must wrap an entry of a known type that is not itself relocated");
         return new StoredEntry(
                 Objects.requireNonNull(type),
@@ -139,8 +138,8 @@ final class LogFormat {
                 head.hlc(),
                 head.at(),
                 buffer,
-                payloadAt + LogMark.REWRITTEN_FIXED,
-                head.payloadBytes() - LogMark.REWRITTEN_FIXED);
+                payloadAt + ControlEntryType.RELOCATED_PREFIX_BYTES,
+                head.payloadBytes() - ControlEntryType.RELOCATED_PREFIX_BYTES);
     }
 
     private int crc(ByteBuffer buffer, int at, int offset, int length) {

@@ -17,7 +17,7 @@ public final class LogFormats {
     public LogFormats(long secret, Collection<? extends EntryType> types) {
         this.secret = secret;
         this.types = List.copyOf(types);
-        List.of(LogMark.values()).forEach(this::add);
+        List.of(ControlEntryType.values()).forEach(this::add);
         types.forEach(this::add);
     }
 
@@ -33,8 +33,7 @@ public final class LogFormats {
     }
 
     /** Returns the type with this code, or null if it is unknown. */
-    @Nullable
-    EntryType type(byte code) {
+    @Nullable EntryType type(byte code) {
         return byCode[code & 0xff];
     }
 

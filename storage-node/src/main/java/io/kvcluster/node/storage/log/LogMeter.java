@@ -8,42 +8,42 @@ import java.util.concurrent.TimeUnit;
 final class LogMeter {
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Log.GroupListener listener;
+    private final Log.FsyncListener listener;
     private final Distribution.Counter fsyncNanos = Distribution.Counter.doubling(16_384, 18);
-    private final Distribution.Counter groupEntries = Distribution.Counter.doubling(1, 14);
+    private final Distribution.Counter batchEntries = Distribution.Counter.doubling(1, 14);
     private int entriesSinceForce;
     private long appendedBytes;
     private long sealedBytes;
     private long forcedAt;
     private long reportedAt;
 
-    LogMeter(Log.GroupListener listener, List<Sealed> sealed) {
+    LogMeter(Log.FsyncListener listener, List<SealedSegment> sealed) {
         this.listener = listener;
-        this.sealedBytes = sealed.stream().mapToLong(Sealed::end).sum();
+        this.sealedBytes = sealed.stream().mapToLong(SealedSegment::end).sum();
     }
 
-    void group(int entries) {
-        groupEntries.add(entries);
+    void recordBatch(int entries) {
+        batchEntries.add(entries);
         entriesSinceForce += entries;
     }
 
-    void appended(int bytes) {
+    void recordAppend(int bytes) {
         appendedBytes += bytes;
     }
 
-    void fsync(long beganAt, long endedAt) {
+    void recordFsync(long beganAt, long endedAt) {
         long nanos = endedAt - beganAt;
         fsyncNanos.add(nanos);
-        listener.groupDurable(entriesSinceForce, nanos);
+        listener.onFsync(entriesSinceForce, nanos);
         entriesSinceForce = 0;
         forcedAt = endedAt;
     }
 
-    void removed(int bytes) {
+    void recordSegmentRemoved(int bytes) {
         sealedBytes -= bytes;
     }
 
-    void sealed(int bytes) {
+    void recordSegmentSealed(int bytes) {
         sealedBytes += bytes;
     }
 
@@ -54,10 +54,10 @@ final class LogMeter {
         return due;
     }
 
-    LogReport report(int segments, int position, boolean full, SegmentSupply supply) {
+    LogReport report(int segments, int position, boolean full, SegmentAllocator supply) {
         return new LogReport(
                 fsyncNanos.publish(),
-                groupEntries.publish(),
+                batchEntries.publish(),
                 segments,
                 appendedBytes,
                 sealedBytes + position,

@@ -1,6 +1,6 @@
 package io.kvcluster.node.storage.log;
 
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -16,32 +16,32 @@ public final class LogReader {
     }
 
     /** The result of a read. */
-    public sealed interface Found permits StoredEntry, Corrupt, Gone {}
+    public sealed interface ReadOutcome permits StoredEntry, Corrupt, Gone {}
 
     /** The entry could not be read or failed verification. */
-    public record Corrupt(String why) implements Found {
+    public record Corrupt(String why) implements ReadOutcome {
         public static Corrupt at(Location at, String why) {
             return new Corrupt("record at " + at + ": " + why);
         }
     }
 
     /** Compaction removed the segment. If the entry was live, it has a new location. */
-    public record Gone() implements Found {}
+    public record Gone() implements ReadOutcome {}
 
     /** Reads the entry into a buffer of its own. */
-    public Found read(Location at) {
+    public ReadOutcome read(Location at) {
         Optional<SegmentFile> segment = segments.file(at.segment());
-        if (segment.isEmpty() || !segment.get().readers().enter()) {
+        if (segment.isEmpty() || !segment.get().readers().tryAcquire()) {
             return new Gone();
         }
         try {
             return read(segment.get(), at);
         } finally {
-            segment.get().readers().leave();
+            segment.get().readers().release();
         }
     }
 
-    private Found read(SegmentFile segment, Location at) {
+    private ReadOutcome read(SegmentFile segment, Location at) {
         ByteBuffer buffer = ByteBuffer.allocate(at.length());
         try {
             int read = segment.file().read(buffer, at.offset());
@@ -52,7 +52,9 @@ public final class LogReader {
             return Corrupt.at(at, failed.toString());
         }
         LogFormat format = formats.of(at.segment());
-        Head head = format.read(buffer, 0, at.offset(), at.length());
-        return head == null ? Corrupt.at(at, "checksum mismatch") : format.entry(head, buffer, LogFormat.HEADER);
+        Header head = format.verifyHeader(buffer, 0, at.offset(), at.length());
+        return head == null
+                ? Corrupt.at(at, "checksum mismatch")
+                : format.decodeEntry(head, buffer, LogFormat.HEADER_BYTES);
     }
 }

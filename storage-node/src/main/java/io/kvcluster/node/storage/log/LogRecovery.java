@@ -2,7 +2,7 @@ package io.kvcluster.node.storage.log;
 
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Disk.DiskFile;
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import io.kvcluster.node.storage.log.RecoveredLog.Damage;
 import io.kvcluster.node.storage.log.RecoveredLog.Tail;
 import java.io.IOException;
@@ -52,22 +52,23 @@ public final class LogRecovery {
         return disk.list(SegmentFile.DIRECTORY).stream().anyMatch(name -> SegmentFile.number(name) > 0);
     }
 
-    private record Opened(SegmentFile segment, @Nullable SegmentHeader header) {}
+    private record OpenedSegment(
+            SegmentFile segment, @Nullable SegmentHeader header) {}
 
     /** @param marker the end position of the log, if it was closed gracefully */
     public RecoveredLog recover(Optional<LogEnd> marker) throws IOException, StoreException {
         disk.makeDirectory(SegmentFile.DIRECTORY);
         disk.syncDirectory("");
         gaps = SegmentGaps.read(disk);
-        TreeMap<Integer, Opened> segments = openAll();
+        TreeMap<Integer, OpenedSegment> segments = openAll();
         if (segments.isEmpty()) {
-            return begin();
+            return createFirstSegment();
         }
         removeOrphans(segments);
-        List<Sealed> sealed = seal(segments);
-        Opened last = segments.lastEntry().getValue();
+        List<SealedSegment> sealed = seal(segments);
+        OpenedSegment last = segments.lastEntry().getValue();
         ActiveSegmentRecovery found = scan(last, sealed);
-        if (marker.isPresent() && fits(marker.get(), last, found)) {
+        if (marker.isPresent() && matchesCleanMarker(marker.get(), last, found)) {
             return new RecoveredLog(
                     sealed,
                     last.segment,
@@ -80,10 +81,10 @@ public final class LogRecovery {
                     damages,
                     gaps);
         }
-        return unclean(sealed, last, found);
+        return recoverUnclean(sealed, last, found);
     }
 
-    private RecoveredLog begin() throws IOException {
+    private RecoveredLog createFirstSegment() throws IOException {
         SegmentHeader header = new SegmentHeader(1, storeId, 1, 0, 0, 1, 0, 0, incarnation);
         String temporary = SegmentFile.path(1, SegmentFile.TEMPORARY);
         DiskFile file = disk.create(temporary, segmentBytes);
@@ -104,12 +105,12 @@ public final class LogRecovery {
     }
 
     /** Assumes the newest format version if the header is damaged. */
-    private static int formatOf(Opened segment) {
+    private static int formatOf(OpenedSegment segment) {
         return segment.header == null ? SegmentHeader.FORMAT : segment.header.format();
     }
 
-    private TreeMap<Integer, Opened> openAll() throws IOException, StoreException {
-        TreeMap<Integer, Opened> segments = new TreeMap<>();
+    private TreeMap<Integer, OpenedSegment> openAll() throws IOException, StoreException {
+        TreeMap<Integer, OpenedSegment> segments = new TreeMap<>();
         for (String name : disk.list(SegmentFile.DIRECTORY)) {
             if (name.endsWith(SegmentFile.TEMPORARY)) {
                 disk.delete(SegmentFile.DIRECTORY + "/" + name);
@@ -124,24 +125,24 @@ public final class LogRecovery {
         return segments;
     }
 
-    private Opened open(int number) throws IOException, StoreException {
+    private OpenedSegment open(int number) throws IOException, StoreException {
         DiskFile file = disk.open(SegmentFile.name(number));
         SegmentHeader header = SegmentFile.readHeader(number, file);
         if (header == null) {
             damages.add(new Damage(number, 0, "its header is damaged"));
-            long firstLsn = firstLsnFound(number, file);
-            return new Opened(new SegmentFile(number, firstLsn, file), null);
+            long firstLsn = findFirstLsn(number, file);
+            return new OpenedSegment(new SegmentFile(number, firstLsn, file), null);
         }
         if (header.storeId() != storeId) {
             throw new StoreException(
                     StoreException.Kind.DAMAGED,
-                    SegmentFile.name(number) + " belongs to store " + text(header.storeId()) + ", not to "
-                            + text(storeId) + ": the data directory contains files of two stores");
+                    SegmentFile.name(number) + " belongs to store " + formatStoreId(header.storeId()) + ", not to "
+                            + formatStoreId(storeId) + ": the data directory contains files of two stores");
         }
-        return new Opened(new SegmentFile(number, header.firstLsn(), file), header);
+        return new OpenedSegment(new SegmentFile(number, header.firstLsn(), file), header);
     }
 
-    private static String text(long storeId) {
+    private static String formatStoreId(long storeId) {
         return HexFormat.of().toHexDigits(storeId);
     }
 
@@ -149,29 +150,29 @@ public final class LogRecovery {
      * Finds the first LSN of a segment with a damaged header. Returns 0 if no entry is valid, so that numbering does
      * not continue from this segment.
      */
-    private long firstLsnFound(int number, DiskFile file) throws IOException {
+    private long findFirstLsn(int number, DiskFile file) throws IOException {
         long[] first = {Long.MAX_VALUE};
         scan(number, file, (int) file.length(), head -> {
-            if (head.type() != LogMark.GROUP) {
+            if (head.type() != ControlEntryType.BATCH_HEADER) {
                 first[0] = Math.min(first[0], head.lsn());
             }
         });
         return first[0] == Long.MAX_VALUE ? 0 : first[0];
     }
 
-    private interface Found {
-        void found(Head head);
+    private interface HeaderVisitor {
+        void visit(Header head);
     }
 
-    private void scan(int number, DiskFile file, int end, Found visitor) throws IOException {
+    private void scan(int number, DiskFile file, int end, HeaderVisitor visitor) throws IOException {
         new SegmentScan(file, formats.of(number), end).run(new SegmentScan.Visitor() {
             @Override
-            public void found(Head head, ByteBuffer buffer, int payloadAt) {
-                visitor.found(head);
+            public void onEntry(Header head, ByteBuffer buffer, int payloadAt) {
+                visitor.visit(head);
             }
 
             @Override
-            public void invalid(int from, int to) {}
+            public void onCorruptRange(int from, int to) {}
         });
     }
 
@@ -179,12 +180,13 @@ public final class LogRecovery {
      * Deletes segments that tail recovery replaced with a copy. They remain if power was lost before their deletion
      * became durable.
      */
-    private void removeOrphans(TreeMap<Integer, Opened> segments) throws IOException {
-        for (Opened copy : List.copyOf(segments.values())) {
+    private void removeOrphans(TreeMap<Integer, OpenedSegment> segments) throws IOException {
+        for (OpenedSegment copy : List.copyOf(segments.values())) {
             SegmentHeader header = copy.header;
             if (header != null && segments.containsKey(header.number())) {
-                for (Opened orphan : List.copyOf(segments.subMap(header.previous(), false, header.number(), false)
-                        .values())) {
+                for (OpenedSegment orphan :
+                        List.copyOf(segments.subMap(header.previous(), false, header.number(), false)
+                                .values())) {
                     remove(orphan.segment);
                     segments.remove(orphan.segment.number());
                 }
@@ -203,12 +205,12 @@ public final class LogRecovery {
     }
 
     /** Seals every segment except the last. */
-    private List<Sealed> seal(TreeMap<Integer, Opened> segments) throws IOException {
-        List<Sealed> sealed = new ArrayList<>();
-        expect(0, segments.firstEntry().getValue());
-        for (Opened next : segments.tailMap(segments.firstKey(), false).values()) {
-            Opened ended = segments.lowerEntry(next.segment.number()).getValue();
-            expect(ended.segment.number(), next);
+    private List<SealedSegment> seal(TreeMap<Integer, OpenedSegment> segments) throws IOException {
+        List<SealedSegment> sealed = new ArrayList<>();
+        checkPredecessor(0, segments.firstEntry().getValue());
+        for (OpenedSegment next : segments.tailMap(segments.firstKey(), false).values()) {
+            OpenedSegment ended = segments.lowerEntry(next.segment.number()).getValue();
+            checkPredecessor(ended.segment.number(), next);
             sealed.add(seal(ended, next));
         }
         return sealed;
@@ -217,7 +219,7 @@ public final class LogRecovery {
     /**
      * Records damage unless {@code before} is the predecessor that the header names, allowing for compacted segments.
      */
-    private void expect(int before, Opened next) {
+    private void checkPredecessor(int before, OpenedSegment next) {
         if (next.header != null) {
             int named = gaps.presentBefore(next.header.previous());
             if (named != before) {
@@ -226,11 +228,11 @@ public final class LogRecovery {
         }
     }
 
-    private Sealed seal(Opened ended, Opened next) throws IOException {
+    private SealedSegment seal(OpenedSegment ended, OpenedSegment next) throws IOException {
         int length = (int) ended.segment.file().length();
         SegmentGaps.Gap gap = gaps.after(ended.segment.number());
         int end = length;
-        long lastLsn = Sealed.UNKNOWN;
+        long lastLsn = SealedSegment.UNKNOWN;
         if (next.header != null && next.header.previous() == ended.segment.number()) {
             end = next.header.previousEnd();
             lastLsn = next.header.firstLsn() - 1;
@@ -241,10 +243,10 @@ public final class LogRecovery {
         if (length > end) {
             ended.segment.file().truncate(end);
         }
-        return new Sealed(ended.segment, ended.header != null ? lastLsn : Sealed.UNKNOWN, end);
+        return new SealedSegment(ended.segment, ended.header != null ? lastLsn : SealedSegment.UNKNOWN, end);
     }
 
-    private ActiveSegmentRecovery scan(Opened last, List<Sealed> before) throws IOException {
+    private ActiveSegmentRecovery scan(OpenedSegment last, List<SealedSegment> before) throws IOException {
         SegmentHeader header = last.header;
         return header == null
                 ? scanWithoutHeader(last.segment, before)
@@ -257,7 +259,7 @@ public final class LogRecovery {
      * Continues the LSNs from the preceding segment. A record with a reused LSN would lose against an older record in
      * an index rebuild.
      */
-    private ActiveSegmentRecovery scanWithoutHeader(SegmentFile last, List<Sealed> before) throws IOException {
+    private ActiveSegmentRecovery scanWithoutHeader(SegmentFile last, List<SealedSegment> before) throws IOException {
         ActiveSegmentRecovery previous = new ActiveSegmentRecovery(1, 0, 0);
         if (!before.isEmpty()) {
             SegmentFile segment = before.getLast().segment();
@@ -274,21 +276,23 @@ public final class LogRecovery {
         return into;
     }
 
-    private static boolean fits(LogEnd marker, Opened last, ActiveSegmentRecovery found) {
+    private static boolean matchesCleanMarker(LogEnd marker, OpenedSegment last, ActiveSegmentRecovery found) {
         return last.header != null
                 && marker.segment() == last.segment.number()
                 && marker.lastLsn() == found.lastLsn()
                 && marker.end() == found.end()
-                && found.isWhole();
+                && found.isIntact();
     }
 
-    private RecoveredLog unclean(List<Sealed> sealed, Opened last, ActiveSegmentRecovery found) throws IOException {
+    private RecoveredLog recoverUnclean(List<SealedSegment> sealed, OpenedSegment last, ActiveSegmentRecovery found)
+            throws IOException {
         int number = last.segment.number();
-        if (found.durableMissing() > 0) {
-            damages.add(new Damage(number, found.durableMissing(), Damage.DURABLE_NOT_VALID));
+        if (found.missingDurableEntries() > 0) {
+            damages.add(new Damage(number, found.missingDurableEntries(), Damage.DURABLE_RECORDS_LOST));
         }
         // Replace a segment that has no durable entries; otherwise each crash would leave an empty file.
-        boolean empty = found.durableEnd() == SegmentHeader.BYTES && found.durableMissing() == 0 && last.header != null;
+        boolean empty =
+                found.durableEnd() == SegmentHeader.BYTES && found.missingDurableEntries() == 0 && last.header != null;
         int previous = empty && last.header != null ? last.header.previous() : number;
         int previousEnd = empty && last.header != null ? last.header.previousEnd() : found.durableEnd();
         SegmentHeader header = new SegmentHeader(
@@ -302,13 +306,15 @@ public final class LogRecovery {
                 found.hlcFloor(),
                 incarnation);
         TailRecovery.Result copied = TailRecovery.copy(disk, formats, last.segment, found, header, segmentBytes);
-        List<Sealed> before = new ArrayList<>(sealed);
+        List<SealedSegment> before = new ArrayList<>(sealed);
         if (empty) {
             remove(last.segment);
         } else {
             last.segment.file().truncate(found.durableEnd());
-            before.add(new Sealed(
-                    last.segment, last.header == null ? Sealed.UNKNOWN : found.durableLsn(), found.durableEnd()));
+            before.add(new SealedSegment(
+                    last.segment,
+                    last.header == null ? SealedSegment.UNKNOWN : found.durableLsn(),
+                    found.durableEnd()));
         }
         return new RecoveredLog(
                 before,

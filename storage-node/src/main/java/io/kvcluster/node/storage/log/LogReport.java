@@ -7,13 +7,13 @@ import java.util.stream.LongStream;
  * A snapshot of the log's statistics, at most a second old while the log is busy.
  *
  * @param fsyncNanos fsync durations
- * @param groupRecords entries per commit batch
+ * @param batchEntries entries per commit batch
  * @param segments number of segments, including the active one
  * @param appendedBytes bytes appended since startup, including headers and padding
  */
 public record LogReport(
         Distribution fsyncNanos,
-        Distribution groupRecords,
+        Distribution batchEntries,
         int segments,
         long appendedBytes,
         long logBytes,

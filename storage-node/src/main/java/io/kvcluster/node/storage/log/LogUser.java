@@ -15,7 +15,7 @@ public interface LogUser {
      * Reports live bytes by segment number, covering every entry that was durable before the call. An empty result, for
      * example during recovery, suspends compaction.
      */
-    void liveBytes(Consumer<Optional<Map<Integer, Long>>> answer);
+    void liveBytes(Consumer<Optional<Map<Integer, Long>>> callback);
 
     /** Starts this user's part of a compaction round. */
     SegmentRewrite beginRewrite();
@@ -25,5 +25,5 @@ public interface LogUser {
      *
      * @param ranges the start and end offset of each corrupt range
      */
-    default void damaged(Sealed segment, List<int[]> ranges) {}
+    default void onCorruptSegment(SealedSegment segment, List<int[]> ranges) {}
 }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the log loop. Each iteration writes the queued entries as one commit batch ({@link GroupWriter}), rotates to
+ * Drives the log loop. Each iteration writes the queued entries as one commit batch ({@link CommitBatchWriter}), rotates to
  * the next segment if the active one is full, and rejects entries that a full disk cannot accept.
  *
  * <p><b>Must</b>: an I/O error stops the log permanently. After a failed fsync the state on disk is unknown, and a
@@ -24,7 +24,7 @@ final class LogWriter {
     private static final long IDLE_MARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** CPU load is sampled once per this many idle-timer ticks that saw work. */
-    private static final int TIMES_BETWEEN_LOOKS = 4;
+    private static final int TICKS_PER_CPU_SAMPLE = 4;
 
     private static final long DISK_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -32,75 +32,77 @@ final class LogWriter {
      * When no new segment fits, 1/4 of the last one is withheld from new values, because deletes must not depend on a
      * new segment.
      */
-    private static final int FULL_BELOW_SHARE = 4;
+    private static final int FULL_SEGMENT_DIVISOR = 4;
 
-    private static final int EXHAUSTED_BELOW_SHARE = 8;
+    private static final int EXHAUSTED_SEGMENT_DIVISOR = 8;
 
     private final LogConfig config;
     private final Loop loop;
-    private final Consumer<IOException> failed;
-    private final Consumer<Sealed> sealed;
-    private final LogInbox inbox;
-    private final SegmentSupply supply;
+    private final Consumer<IOException> onFailure;
+    private final Consumer<SealedSegment> onSealed;
+    private final AppendQueue queue;
+    private final SegmentAllocator allocator;
     private final LogMeter meter;
     private final Environment environment;
     private final int maxPayload;
 
     // Owned by the log loop.
     private final Segments segments;
-    private final GroupWriter groups;
-    private final GroupPause pause = new GroupPause();
-    private boolean pausing;
-    private int lastGroup;
-    private int times;
+    private final CommitBatchWriter batchWriter;
+    private final CommitBatchDelay batchDelay = new CommitBatchDelay();
+    private boolean delaying;
+    private int lastBatchEntries;
+    private int busyTicks;
     private boolean busySinceTimer;
     private boolean stopped;
-    private boolean copiesGivenUp;
+    private boolean relocationsCancelled;
     /** Consecutive rollbacks of the current batch. */
-    private int cuts;
+    private int rollbacks;
 
-    private boolean resting;
-    private @Nullable Runnable whenEmpty;
+    private boolean backingOff;
+    private @Nullable Runnable onClosed;
 
     private volatile LogSpace space = LogSpace.AVAILABLE;
-    private volatile boolean forgot;
+    private volatile boolean discardedWrites;
     private volatile boolean closing;
     private volatile LogReport report;
 
     /**
      * @param owners the callback loops; the last is the log loop
-     * @param sealed called on the log loop for each segment that is sealed
+     * @param onSealed called on the log loop for each segment that is sealed
      */
-    LogWriter(Log.Setup setup, Loop loop, Loop[] owners, Worker files, RecoveredLog log, Consumer<Sealed> sealed)
+    LogWriter(
+            Log.Setup setup, Loop loop, Loop[] owners, Worker files, RecoveredLog log, Consumer<SealedSegment> onSealed)
             throws IOException {
         this.config = setup.config();
         this.environment = setup.environment();
         this.loop = loop;
-        this.failed = setup.failed();
-        this.sealed = sealed;
-        this.inbox = new LogInbox(config.queueEntries(), config.queueBytes());
-        this.supply = new SegmentSupply(config, environment.disk(), files, loop, this::fail, this::spaceChanged);
+        this.onFailure = setup.onFailure();
+        this.onSealed = onSealed;
+        this.queue = new AppendQueue(config.queueEntries(), config.queueBytes());
+        this.allocator =
+                new SegmentAllocator(config, environment.disk(), files, loop, this::fail, this::onSpaceChanged);
         this.maxPayload = Math.min(
                 config.segmentBytes()
                         - SegmentHeader.BYTES
-                        - GroupBuffer.HEAD_BYTES
-                        - LogFormat.HEADER
+                        - CommitBatchBuffer.HEADER_BYTES
+                        - LogFormat.HEADER_BYTES
                         - LogFormat.ALIGN,
-                LogFormat.MAX_ENTRY_BYTES - LogFormat.HEADER);
+                LogFormat.MAX_ENTRY_BYTES - LogFormat.HEADER_BYTES);
         this.meter = new LogMeter(setup.listener(), log.sealed());
         this.segments = new Segments(setup, log, meter);
-        this.groups = new GroupWriter(config, segments, meter, owners, log.hlcFloor());
-        supply.lookFirst();
+        this.batchWriter = new CommitBatchWriter(config, segments, meter, owners, log.hlcFloor());
+        allocator.checkSpaceAtStart();
         this.report = makeReport();
     }
 
     /** Starts the timers and the allocation of the next segment. Call on the log loop. */
     void start() {
-        supply.want(segments.activeNumber() + 1);
-        loop.after(IDLE_MARK_NANOS, this::idleTimer);
-        loop.after(DISK_CHECK_NANOS, this::diskTimer);
+        allocator.request(segments.activeNumber() + 1);
+        loop.schedule(IDLE_MARK_NANOS, this::idleTimer);
+        loop.schedule(DISK_CHECK_NANOS, this::diskTimer);
         if (config.durability() instanceof Durability.Periodic(long millis)) {
-            loop.after(TimeUnit.MILLISECONDS.toNanos(millis), () -> periodicTimer(millis));
+            loop.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> periodicTimer(millis));
         }
     }
 
@@ -108,27 +110,27 @@ final class LogWriter {
 
     /** See {@link Log#append}. */
     Optional<Refusal> append(LogEntry entry) {
-        Optional<Refusal> refusal = offer(entry);
+        Optional<Refusal> refusal = enqueue(entry);
         if (refusal.isEmpty()) {
-            call();
+            wake();
         }
         return refusal;
     }
 
-    /** See {@link Log#offer}. */
-    Optional<Refusal> offer(LogEntry entry) {
+    /** See {@link Log#enqueue}. */
+    Optional<Refusal> enqueue(LogEntry entry) {
         if (closing) {
             return Optional.of(Refusal.FAILED);
         }
-        int mayBecome = entry.isCopy() ? 0 : LogMark.REWRITTEN_FIXED;
-        if (entry.payloadBytes() + mayBecome > maxPayload) {
+        int relocationOverhead = entry.isRelocation() ? 0 : ControlEntryType.RELOCATED_PREFIX_BYTES;
+        if (entry.payloadBytes() + relocationOverhead > maxPayload) {
             return Optional.of(Refusal.TOO_LARGE);
         }
-        boolean refusable = entry.type().refusable();
+        boolean refusable = entry.type().isRejectable();
         if (refusable && !hasSpaceFor(entry)) {
             return Optional.of(Refusal.DISK_FULL);
         }
-        if (!inbox.offer(entry, !refusable)) {
+        if (!queue.offer(entry, !refusable)) {
             return Optional.of(Refusal.OVERLOADED);
         }
         return Optional.empty();
@@ -148,13 +150,13 @@ final class LogWriter {
 
     /** See {@link Log#headroomBytes}. */
     long headroomBytes() {
-        return Math.max(config.segmentBytes(), supply.freeBytes() - config.reserveBytes()) / FULL_BELOW_SHARE;
+        return Math.max(config.segmentBytes(), allocator.freeBytes() - config.reserveBytes()) / FULL_SEGMENT_DIVISOR;
     }
 
     /** Schedules a write on the log loop, unless one is already pending. */
-    void call() {
-        if (inbox.shouldCall()) {
-            loop.post(this::turn);
+    void wake() {
+        if (queue.tryClaimWakeup()) {
+            loop.post(this::writeOrDelay);
         }
     }
 
@@ -166,34 +168,34 @@ final class LogWriter {
         return report;
     }
 
-    int depth() {
-        return inbox.depth();
+    int queueDepth() {
+        return queue.depth();
     }
 
     /** Returns true if free space is too low to allocate segments for normal writes. */
-    boolean shortOfSpace() {
-        return supply.full() || supply.starved();
+    boolean isLowOnSpace() {
+        return allocator.isFull() || allocator.allocationFailed();
     }
 
     long diskBytes() {
-        return supply.totalBytes();
+        return allocator.totalBytes();
     }
 
-    /** Returns true if an entry was rejected after it had been queued, or if {@link #forgets} was called. */
-    boolean forgot() {
-        return forgot;
+    /** Returns true if an entry was rejected after it had been queued, or if {@link #markWritesDiscarded} was called. */
+    boolean discardedWrites() {
+        return discardedWrites;
     }
 
-    void forgets() {
-        forgot = true;
+    void markWritesDiscarded() {
+        discardedWrites = true;
     }
 
     /** Rejects new entries, writes and syncs the queued ones, then runs {@code done} on the log loop. */
     void close(Runnable done) {
         closing = true;
         loop.post(() -> {
-            whenEmpty = done;
-            turn();
+            onClosed = done;
+            writeOrDelay();
         });
     }
 
@@ -203,147 +205,148 @@ final class LogWriter {
      * Removes a sealed segment from the log. Syncs first, so that a power loss cannot undo the writes that superseded
      * the segment's entries.
      */
-    SegmentGaps remove(Sealed removed, SegmentGaps gaps) {
+    SegmentGaps remove(SealedSegment removed, SegmentGaps gaps) {
         try {
             segments.force();
-        } catch (IOException broken) {
-            fail(broken);
+        } catch (IOException error) {
+            fail(error);
         }
-        SegmentGaps now = segments.remove(removed, gaps, groups.hlcFloor());
+        SegmentGaps now = segments.remove(removed, gaps, batchWriter.hlcFloor());
         report = makeReport();
         return now;
     }
 
     /** Rechecks the free space after files were deleted. */
-    void lookAtDisk() {
-        supply.look();
+    void checkDiskSpace() {
+        allocator.checkSpace();
     }
 
     /**
      * From now on, rejects relocated entries that wait for space. Compaction has stopped, so no space will be freed.
      */
-    void giveUpCopies() {
-        copiesGivenUp = true;
-        call();
+    void cancelRelocations() {
+        relocationsCancelled = true;
+        wake();
     }
 
     // --- writing a batch (log loop) ---
 
-    private void turn() {
-        if (pausing) {
+    private void writeOrDelay() {
+        if (delaying) {
             return;
         }
-        if (pause.isWorthwhile(lastGroup, inbox.depth())) {
-            pausing = true; // the wakeup stays pending, so producers do not post further ones
-            loop.after(GroupPause.NANOS, () -> {
-                pausing = false;
-                write();
+        if (batchDelay.shouldDelay(lastBatchEntries, queue.depth())) {
+            delaying = true; // the wakeup stays pending, so producers do not post further ones
+            loop.schedule(CommitBatchDelay.DELAY_NANOS, () -> {
+                delaying = false;
+                writeNextBatch();
             });
         } else {
-            write();
+            writeNextBatch();
         }
     }
 
-    private void write() {
-        inbox.called();
+    private void writeNextBatch() {
+        queue.clearWakeup();
         if (stopped) {
             return;
         }
         try {
-            LogEntry first = inbox.peek();
-            if (groups.isCutOff()) {
-                writeAgain();
+            LogEntry first = queue.peek();
+            if (batchWriter.isRolledBack()) {
+                retryRolledBackBatch();
             } else if (first == null) {
-                finish();
-            } else if (groups.hasRoomFor(first) || rotate(first.since())) {
-                lastGroup = groups.write(inbox);
-                written();
+                finishIfClosing();
+            } else if (batchWriter.hasSpaceFor(first) || rotate(first.minFormatVersion())) {
+                lastBatchEntries = batchWriter.writeBatch(queue);
+                afterBatch();
             } else {
                 refuseWhileFull();
             }
-        } catch (IOException broken) {
-            fail(broken);
+        } catch (IOException error) {
+            fail(error);
         }
     }
 
-    private void written() {
-        if (groups.isCutOff()) {
-            supply.refusedByDisk(true);
+    private void afterBatch() {
+        if (batchWriter.isRolledBack()) {
+            allocator.setRefusedByDisk(true);
             report = makeReport();
-            if (cuts++ > 0) {
-                rest();
+            if (rollbacks++ > 0) {
+                backOff();
             }
         } else {
             busySinceTimer = true;
             reportWhenDue();
         }
-        again();
+        wakeIfPending();
     }
 
-    private void again() {
-        if (!inbox.isEmpty() || whenEmpty != null || groups.isCutOff()) {
-            call();
+    private void wakeIfPending() {
+        if (!queue.isEmpty() || onClosed != null || batchWriter.isRolledBack()) {
+            wake();
         }
     }
 
-    private void finish() throws IOException {
-        if (whenEmpty == null) {
+    private void finishIfClosing() throws IOException {
+        if (onClosed == null) {
             return;
         }
         segments.force();
         stopped = true;
         report = makeReport();
-        whenEmpty.run();
+        onClosed.run();
     }
 
     /**
      * Seals the active segment and switches to the next. Returns false if the next one is not ready.
      *
-     * @param needs minimum format version of the new segment
+     * @param minFormatVersion minimum format version of the new segment
      */
-    private boolean rotate(int needs) throws IOException {
-        DiskFile next = supply.take();
+    private boolean rotate(int minFormatVersion) throws IOException {
+        DiskFile next = allocator.take();
         if (next == null) {
             return false;
         }
         segments.force();
-        Sealed finished = segments.rotate(next, needs, groups.hlcFloor());
+        SealedSegment finished = segments.rotate(next, minFormatVersion, batchWriter.hlcFloor());
         if (finished == null) {
-            supply.missed(); // a replacement is allocated once there is space
+            allocator.markAllocationFailed(); // a replacement is allocated once there is space
             return false;
         }
-        supply.want(segments.activeNumber() + 1);
-        sealed.accept(finished);
+        allocator.request(segments.activeNumber() + 1);
+        onSealed.accept(finished);
         return true;
     }
 
     // --- full disk ---
 
     /** Backs off, so that a disk that fails every fsync for lack of space is not retried in a tight loop. */
-    private void rest() {
-        resting = true;
-        loop.after(DISK_CHECK_NANOS, () -> {
-            resting = false;
-            call();
+    private void backOff() {
+        backingOff = true;
+        loop.schedule(DISK_CHECK_NANOS, () -> {
+            backingOff = false;
+            wake();
         });
     }
 
-    private void writeAgain() throws IOException {
-        if (resting) {
+    private void retryRolledBackBatch() throws IOException {
+        if (backingOff) {
             return;
         }
         if (rotate(segments.version())) {
-            groups.writeAgain();
-            if (!groups.isCutOff()) {
-                cuts = 0;
-                supply.refusedByDisk(false);
+            batchWriter.retryBatch();
+            if (!batchWriter.isRolledBack()) {
+                rollbacks = 0;
+                allocator.setRefusedByDisk(false);
                 report = makeReport();
             }
-            written();
-        } else if (whenEmpty != null && supply.starved()) {
+            afterBatch();
+        } else if (onClosed != null && allocator.allocationFailed()) {
             fail(new DiskFullException("cannot write the remaining log entries at shutdown: the disk is full"));
         } else {
-            supply.claim(SegmentSupply.Claim.DELETES); // the batch was already accepted and blocks all later entries
+            allocator.setPurpose(
+                    SegmentAllocator.Purpose.DELETES); // the batch was already accepted and blocks all later entries
         }
     }
 
@@ -354,37 +357,39 @@ final class LogWriter {
      * entire reserve, even if that entry is not first: compaction frees the space for all of them.
      */
     private void refuseWhileFull() {
-        if (!shortOfSpace() && whenEmpty == null) {
+        if (!isLowOnSpace() && onClosed == null) {
             return;
         }
-        Refusal why = shortOfSpace() ? Refusal.DISK_FULL : Refusal.FAILED;
-        SegmentSupply.Claim claim = SegmentSupply.Claim.WRITES;
-        for (int waiting = inbox.depth(); waiting > 0 && !inbox.isEmpty(); waiting--) {
-            LogEntry entry = inbox.take();
+        Refusal why = isLowOnSpace() ? Refusal.DISK_FULL : Refusal.FAILED;
+        SegmentAllocator.Purpose purpose = SegmentAllocator.Purpose.WRITES;
+        for (int waiting = queue.depth(); waiting > 0 && !queue.isEmpty(); waiting--) {
+            LogEntry entry = queue.take();
             if (isRefusedNow(entry)) {
-                groups.refuse(entry, why);
-                forgot |= !entry.isCopy();
+                batchWriter.refuse(entry, why);
+                discardedWrites |= !entry.isRelocation();
             } else {
-                claim = claim.or(entry.isCopy() ? SegmentSupply.Claim.COPIES : SegmentSupply.Claim.DELETES);
-                inbox.offer(entry, true);
+                purpose = purpose.max(
+                        entry.isRelocation() ? SegmentAllocator.Purpose.RELOCATION : SegmentAllocator.Purpose.DELETES);
+                queue.offer(entry, true);
             }
         }
-        supply.claim(claim);
-        groups.postEnds();
-        if (inbox.isEmpty()) {
-            again();
+        allocator.setPurpose(purpose);
+        batchWriter.postCallbacks();
+        if (queue.isEmpty()) {
+            wakeIfPending();
         }
     }
 
     private boolean isRefusedNow(LogEntry entry) {
-        return (entry.type().refusable() && !(supply.servesDeletes() && entry.priority() == SpacePriority.REPLACEMENT))
-                || whenEmpty != null
-                || (copiesGivenUp && entry.isCopy());
+        return (entry.type().isRejectable()
+                        && !(allocator.canDeletesWait() && entry.priority() == SpacePriority.REPLACEMENT))
+                || onClosed != null
+                || (relocationsCancelled && entry.isRelocation());
     }
 
-    private void spaceChanged() {
+    private void onSpaceChanged() {
         report = makeReport();
-        call();
+        wake();
     }
 
     // --- timers ---
@@ -397,24 +402,24 @@ final class LogWriter {
         if (stopped || closing) {
             return;
         }
-        if (!busySinceTimer && !groups.isMarked() && !segments.unforced() && inbox.isEmpty()) {
+        if (!busySinceTimer && !batchWriter.isIdleMarkWritten() && !segments.hasUnsyncedData() && queue.isEmpty()) {
             LogEntry mark = LogEntry.idleMark();
-            if (groups.hasRoomFor(mark)) {
-                inbox.offer(mark, true);
-                call();
+            if (batchWriter.hasSpaceFor(mark)) {
+                queue.offer(mark, true);
+                wake();
             }
         }
-        if (busySinceTimer && ++times % TIMES_BETWEEN_LOOKS == 0) {
-            pause.processors(environment.processorLoad());
+        if (busySinceTimer && ++busyTicks % TICKS_PER_CPU_SAMPLE == 0) {
+            batchDelay.updateCpuLoad(environment.cpuLoad());
         }
         busySinceTimer = false;
-        loop.after(IDLE_MARK_NANOS, this::idleTimer);
+        loop.schedule(IDLE_MARK_NANOS, this::idleTimer);
     }
 
     private void diskTimer() {
         if (!stopped) {
-            supply.look();
-            loop.after(DISK_CHECK_NANOS, this::diskTimer);
+            allocator.checkSpace();
+            loop.schedule(DISK_CHECK_NANOS, this::diskTimer);
         }
     }
 
@@ -425,9 +430,9 @@ final class LogWriter {
         try {
             segments.force();
             reportWhenDue();
-            loop.after(TimeUnit.MILLISECONDS.toNanos(millis), () -> periodicTimer(millis));
-        } catch (IOException broken) {
-            fail(broken);
+            loop.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> periodicTimer(millis));
+        } catch (IOException error) {
+            fail(error);
         }
     }
 
@@ -435,10 +440,10 @@ final class LogWriter {
      * Stops the log after an I/O error. Pending entries get no callback; the next start recovers from the disk. Runs on
      * the log loop.
      */
-    private void fail(IOException broken) {
+    private void fail(IOException error) {
         stopped = true;
         closing = true;
-        failed.accept(broken);
+        onFailure.accept(error);
     }
 
     private void reportWhenDue() {
@@ -448,19 +453,19 @@ final class LogWriter {
     }
 
     private LogSpace measureSpace() {
-        if (!shortOfSpace()) {
+        if (!isLowOnSpace()) {
             return LogSpace.AVAILABLE;
         }
         long segment = config.segmentBytes();
-        long allocated = groups.remainingBytes() + (supply.hasSegment() ? segment : 0);
-        if (allocated < segment / EXHAUSTED_BELOW_SHARE) {
+        long allocated = batchWriter.remainingBytes() + (allocator.hasSegment() ? segment : 0);
+        if (allocated < segment / EXHAUSTED_SEGMENT_DIVISOR) {
             return LogSpace.EXHAUSTED;
         }
-        return supply.full() || allocated < segment / FULL_BELOW_SHARE ? LogSpace.FULL : LogSpace.AVAILABLE;
+        return allocator.isFull() || allocated < segment / FULL_SEGMENT_DIVISOR ? LogSpace.FULL : LogSpace.AVAILABLE;
     }
 
     private LogReport makeReport() {
         space = measureSpace();
-        return meter.report(segments.count(), segments.position(), space != LogSpace.AVAILABLE, supply);
+        return meter.report(segments.count(), segments.position(), space != LogSpace.AVAILABLE, allocator);
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * @param gaps segments that compaction removed
  */
 public record RecoveredLog(
-        List<Sealed> sealed,
+        List<SealedSegment> sealed,
         SegmentFile active,
         int format,
         int position,
@@ -44,7 +44,7 @@ public record RecoveredLog(
      *
      * @param records number of missing entries, or 0 if unknown
      */
-    public record Damage(int segment, long records, String what) {
-        static final String DURABLE_NOT_VALID = "durable records are corrupt or missing";
+    public record Damage(int segment, long records, String description) {
+        static final String DURABLE_RECORDS_LOST = "durable records are corrupt or missing";
     }
 }

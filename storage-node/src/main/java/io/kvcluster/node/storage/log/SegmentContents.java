@@ -1,7 +1,7 @@
 package io.kvcluster.node.storage.log;
 
 import io.kvcluster.node.seams.Disk;
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import io.kvcluster.node.storage.log.RecoveredLog.Damage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ final class SegmentContents {
     }
 
     /** Visits the indexed entries and returns the damage found, if any. */
-    Optional<Damage> visit(Sealed sealed, EntryVisitor visitor) throws IOException {
+    Optional<Damage> visit(SealedSegment sealed, EntryVisitor visitor) throws IOException {
         SegmentIndex index = new SegmentIndex(disk, formats, sealed);
         if (index.isValid()) {
             index.visit(visitor);
@@ -31,11 +31,11 @@ final class SegmentContents {
     }
 
     /**
-     * Like {@link #visit}, but skips the segment if its index file shows that it has no {@link EntryType#counted}
+     * Like {@link #visit}, but skips the segment if its index file shows that it has no {@link EntryType#isCountedInIndex}
      * entries.
      */
-    Optional<Damage> visitCounted(Sealed sealed, EntryVisitor visitor) throws IOException {
-        return new SegmentIndex(disk, formats, sealed).counted().orElse(1) > 0
+    Optional<Damage> visitCounted(SealedSegment sealed, EntryVisitor visitor) throws IOException {
+        return new SegmentIndex(disk, formats, sealed).countedEntries().orElse(1) > 0
                 ? visit(sealed, visitor)
                 : Optional.empty();
     }
@@ -44,13 +44,13 @@ final class SegmentContents {
      * Writes the segment's index file and truncates the segment's unused preallocated space. Writes no index file if
      * entries are missing, because it would hide the damage.
      */
-    Optional<Damage> index(Sealed sealed) throws IOException {
-        if (new SegmentIndex(disk, formats, sealed).counted().isPresent()) {
+    Optional<Damage> index(SealedSegment sealed) throws IOException {
+        if (new SegmentIndex(disk, formats, sealed).countedEntries().isPresent()) {
             return Optional.empty();
         }
         try (SegmentIndex.Writer writer = new SegmentIndex.Writer(disk, sealed)) {
             Optional<Damage> damage = scan(sealed, writer);
-            if (damage.isEmpty() && sealed.lastLsn() != Sealed.UNKNOWN) {
+            if (damage.isEmpty() && sealed.lastLsn() != SealedSegment.UNKNOWN) {
                 writer.finish();
             }
             if (sealed.segment().file().length() > sealed.end()) {
@@ -60,28 +60,28 @@ final class SegmentContents {
         }
     }
 
-    Optional<Damage> scan(Sealed sealed, EntryVisitor visitor) throws IOException {
+    Optional<Damage> scan(SealedSegment sealed, EntryVisitor visitor) throws IOException {
         SegmentFile segment = sealed.segment();
         LogFormat format = formats.of(segment.number());
-        Telling telling = new Telling(format, segment.firstLsn(), sealed.lastLsn(), visitor);
-        new SegmentScan(segment.file(), format, sealed.end()).run(telling);
-        if (sealed.lastLsn() == Sealed.UNKNOWN) {
+        IndexingVisitor indexing = new IndexingVisitor(format, segment.firstLsn(), sealed.lastLsn(), visitor);
+        new SegmentScan(segment.file(), format, sealed.end()).run(indexing);
+        if (sealed.lastLsn() == SealedSegment.UNKNOWN) {
             return Optional.empty();
         }
-        long missing = sealed.lastLsn() - segment.firstLsn() + 1 - telling.found;
+        long missing = sealed.lastLsn() - segment.firstLsn() + 1 - indexing.found;
         return missing == 0
                 ? Optional.empty()
-                : Optional.of(new Damage(segment.number(), missing, Damage.DURABLE_NOT_VALID));
+                : Optional.of(new Damage(segment.number(), missing, Damage.DURABLE_RECORDS_LOST));
     }
 
-    private static final class Telling implements SegmentScan.Visitor {
+    private static final class IndexingVisitor implements SegmentScan.Visitor {
         private final LogFormat format;
         private final long firstLsn;
         private final long lastLsn;
         private final EntryVisitor visitor;
         private long found;
 
-        private Telling(LogFormat format, long firstLsn, long lastLsn, EntryVisitor visitor) {
+        private IndexingVisitor(LogFormat format, long firstLsn, long lastLsn, EntryVisitor visitor) {
             this.format = format;
             this.firstLsn = firstLsn;
             this.lastLsn = lastLsn;
@@ -89,14 +89,14 @@ final class SegmentContents {
         }
 
         @Override
-        public void found(Head head, ByteBuffer buffer, int payloadAt) throws IOException {
-            if (head.type() == LogMark.GROUP) {
+        public void onEntry(Header head, ByteBuffer buffer, int payloadAt) throws IOException {
+            if (head.type() == ControlEntryType.BATCH_HEADER) {
                 return;
             }
-            if (lastLsn != Sealed.UNKNOWN && head.lsn() >= firstLsn && head.lsn() <= lastLsn) {
+            if (lastLsn != SealedSegment.UNKNOWN && head.lsn() >= firstLsn && head.lsn() <= lastLsn) {
                 found++;
             }
-            StoredEntry entry = format.entry(head, buffer, payloadAt);
+            StoredEntry entry = format.decodeEntry(head, buffer, payloadAt);
             IndexedEntry indexed = entry.type().index(entry);
             if (indexed != null) {
                 visitor.visit(indexed);
@@ -104,7 +104,7 @@ final class SegmentContents {
         }
 
         @Override
-        public void invalid(int from, int to) {
+        public void onCorruptRange(int from, int to) {
             // Damage is detected from the missing LSNs.
         }
     }

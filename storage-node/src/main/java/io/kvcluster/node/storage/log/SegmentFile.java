@@ -14,30 +14,30 @@ import org.jspecify.annotations.Nullable;
  * @param firstLsn LSN of the first entry, or the next LSN if the segment is empty
  * @param readers the reference count that delays deletion
  */
-record SegmentFile(int number, long firstLsn, DiskFile file, Readers readers) {
+record SegmentFile(int number, long firstLsn, DiskFile file, ReferenceCount readers) {
     static final String DIRECTORY = "log";
     static final String SUFFIX = ".seg";
     static final String TEMPORARY = ".tmp";
 
     SegmentFile(int number, long firstLsn, DiskFile file) {
-        this(number, firstLsn, file, new Readers());
+        this(number, firstLsn, file, new ReferenceCount());
     }
 
     /** Counts the references to a segment, which is deleted when none is left. Thread-safe. */
-    static final class Readers {
+    static final class ReferenceCount {
         /** Starts at 1 for the log's own reference. */
-        private final AtomicInteger holders = new AtomicInteger(1);
+        private final AtomicInteger references = new AtomicInteger(1);
 
-        private volatile Runnable whenFree = () -> {};
+        private volatile Runnable onReleased = () -> {};
 
-        /** Acquires a reference, to be released with {@link #leave}. Returns false if the segment was removed. */
-        boolean enter() {
-            return holders.getAndUpdate(now -> now == 0 ? 0 : now + 1) > 0;
+        /** Acquires a reference, to be released with {@link #release}. Returns false if the segment was removed. */
+        boolean tryAcquire() {
+            return references.getAndUpdate(now -> now == 0 ? 0 : now + 1) > 0;
         }
 
-        void leave() {
-            if (holders.decrementAndGet() == 0) {
-                whenFree.run();
+        void release() {
+            if (references.decrementAndGet() == 0) {
+                onReleased.run();
             }
         }
 
@@ -46,8 +46,8 @@ record SegmentFile(int number, long firstLsn, DiskFile file, Readers readers) {
          * reference.
          */
         void retire(Runnable then) {
-            whenFree = then;
-            leave();
+            onReleased = then;
+            release();
         }
     }
 

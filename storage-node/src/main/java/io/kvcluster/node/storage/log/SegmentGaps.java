@@ -75,8 +75,7 @@ record SegmentGaps(List<Gap> gaps) {
                 .orElse(previous);
     }
 
-    @Nullable
-    Gap after(int segment) {
+    @Nullable Gap after(int segment) {
         return gaps.stream().filter(gap -> gap.previous == segment).findFirst().orElse(null);
     }
 
@@ -85,14 +84,14 @@ record SegmentGaps(List<Gap> gaps) {
      *
      * @param before the remaining segment that precedes it, or null if there is none
      */
-    SegmentGaps with(@Nullable Sealed before, Sealed removed, long hlcFloor) {
+    SegmentGaps with(@Nullable SealedSegment before, SealedSegment removed, long hlcFloor) {
         int previous = before == null ? 0 : before.number();
         Gap left = after(previous);
         Gap right = after(removed.number());
         List<Gap> all = new ArrayList<>(gaps);
         all.remove(left);
         all.remove(right);
-        long firstLsn = before == null || before.lastLsn() == Sealed.UNKNOWN ? 0 : before.lastLsn() + 1;
+        long firstLsn = before == null || before.lastLsn() == SealedSegment.UNKNOWN ? 0 : before.lastLsn() + 1;
         long lastLsn = Math.max(removed.lastLsn(), removed.segment().firstLsn());
         all.add(new Gap(
                 previous,

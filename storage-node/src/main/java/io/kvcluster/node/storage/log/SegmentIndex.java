@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The index file of a sealed segment, which lists its entries without their values.
  *
- * <p>The file has a header with the number of {@link EntryType#counted} entries, then blocks (u32 length, u32 CRC32C of
+ * <p>The file has a header with the number of {@link EntryType#isCountedInIndex} entries, then blocks (u32 length, u32 CRC32C of
  * block number and bytes, bytes), then an empty block whose checksum covers the block count. If any part is invalid,
  * the whole file is ignored and the segment is scanned.
  */
@@ -31,11 +31,11 @@ final class SegmentIndex {
 
     private final Disk disk;
     private final LogFormats formats;
-    private final Sealed sealed;
+    private final SealedSegment sealed;
     private final String name;
 
     /** The file need not exist. */
-    SegmentIndex(Disk disk, LogFormats formats, Sealed sealed) {
+    SegmentIndex(Disk disk, LogFormats formats, SealedSegment sealed) {
         this.disk = disk;
         this.formats = formats;
         this.sealed = sealed;
@@ -54,16 +54,16 @@ final class SegmentIndex {
     }
 
     /**
-     * Returns the number of {@link EntryType#counted} entries, or empty if the file is absent or its header is invalid.
+     * Returns the number of {@link EntryType#isCountedInIndex} entries, or empty if the file is absent or its header is invalid.
      */
-    OptionalInt counted() throws IOException {
+    OptionalInt countedEntries() throws IOException {
         if (!disk.exists(name)) {
             return OptionalInt.empty();
         }
         try (DiskFile file = disk.open(name)) {
             ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
             file.read(head, 0);
-            return fits(head.flip()) ? OptionalInt.of(head.getInt(COUNTED_AT)) : OptionalInt.empty();
+            return matchesSegment(head.flip()) ? OptionalInt.of(head.getInt(COUNTED_AT)) : OptionalInt.empty();
         }
     }
 
@@ -83,12 +83,12 @@ final class SegmentIndex {
         try (DiskFile file = disk.open(name)) {
             ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
             file.read(head, 0);
-            if (!fits(head.flip())) {
+            if (!matchesSegment(head.flip())) {
                 return false;
             }
             long position = HEAD_BYTES;
             for (int number = 0; ; number++) {
-                ByteBuffer block = block(file, position, number);
+                ByteBuffer block = readBlock(file, position, number);
                 if (block == null || block.remaining() == 0) {
                     return block != null;
                 }
@@ -104,17 +104,17 @@ final class SegmentIndex {
      * Checks that the file header matches the segment. If a damaged segment header left the bounds unknown, trusts
      * those in the index file.
      */
-    private boolean fits(ByteBuffer found) {
+    private boolean matchesSegment(ByteBuffer found) {
         if (found.remaining() < HEAD_BYTES) {
             return false;
         }
-        boolean bounded = sealed.lastLsn() != Sealed.UNKNOWN;
+        boolean bounded = sealed.lastLsn() != SealedSegment.UNKNOWN;
         int end = bounded ? sealed.end() : found.getInt(12);
         long lastLsn = bounded ? sealed.lastLsn() : found.getLong(16);
-        return found.equals(head(sealed.number(), end, lastLsn, found.getInt(COUNTED_AT)));
+        return found.equals(encodeHeader(sealed.number(), end, lastLsn, found.getInt(COUNTED_AT)));
     }
 
-    private static @Nullable ByteBuffer block(DiskFile file, long position, int number) throws IOException {
+    private static @Nullable ByteBuffer readBlock(DiskFile file, long position, int number) throws IOException {
         ByteBuffer head = ByteBuffer.allocate(BLOCK_HEAD);
         if (file.read(head, position) < BLOCK_HEAD) {
             return null;
@@ -152,7 +152,7 @@ final class SegmentIndex {
     /** Writes the index file of one segment. */
     static final class Writer implements EntryVisitor, AutoCloseable {
         private final Disk disk;
-        private final Sealed sealed;
+        private final SealedSegment sealed;
         private final String temporary;
         private final DiskFile file;
         private ByteBuffer block;
@@ -160,7 +160,7 @@ final class SegmentIndex {
         private int blocks;
         private int counted;
 
-        Writer(Disk disk, Sealed sealed) throws IOException {
+        Writer(Disk disk, SealedSegment sealed) throws IOException {
             this.disk = disk;
             this.sealed = sealed;
             this.block = ByteBuffer.allocate(Math.min(BLOCK, sealed.end()));
@@ -171,7 +171,7 @@ final class SegmentIndex {
 
         @Override
         public void visit(IndexedEntry entry) throws IOException {
-            counted += entry.type().counted() ? 1 : 0;
+            counted += entry.type().isCountedInIndex() ? 1 : 0;
             byte[] key = entry.key();
             byte[] meta = entry.meta();
             int bytes = ITEM_FIXED + key.length + meta.length;
@@ -207,7 +207,7 @@ final class SegmentIndex {
         void finish() throws IOException {
             flush();
             writeBlock(ByteBuffer.allocate(0));
-            file.write(head(sealed.number(), sealed.end(), sealed.lastLsn(), counted), 0);
+            file.write(encodeHeader(sealed.number(), sealed.end(), sealed.lastLsn(), counted), 0);
             file.force();
             disk.rename(temporary, SegmentFile.path(sealed.number(), SUFFIX));
             disk.syncDirectory(SegmentFile.DIRECTORY);
@@ -225,7 +225,7 @@ final class SegmentIndex {
      * Encodes the header: u64 magic, u32 segment number, u32 end, u64 last LSN, u32 CRC32C of the other fields, u32
      * counted entries.
      */
-    private static ByteBuffer head(int number, int end, long lastLsn, int counted) {
+    private static ByteBuffer encodeHeader(int number, int end, long lastLsn, int counted) {
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
         head.putLong(MAGIC)
                 .putInt(number)

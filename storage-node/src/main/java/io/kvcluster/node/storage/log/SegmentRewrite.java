@@ -12,15 +12,15 @@ public interface SegmentRewrite {
      * entries that must be durable before the segment is removed. Runs on the log loop.
      *
      * @param entries the entries of this user's types, in segment order
-     * @param copies tracks the appends of this slice
+     * @param relocation tracks the appends of this slice
      */
-    void rewrite(List<StoredEntry> entries, Copies copies);
+    void rewrite(List<StoredEntry> entries, Relocation relocation);
 
     /**
-     * Returns true if some dead entries may have to be retained, which {@link #survivors} then decides. Runs on the log
+     * Returns true if some dead entries may have to be retained, which {@link #offsetsToRetain} then decides. Runs on the log
      * loop after the last slice.
      */
-    boolean isUndecided();
+    boolean hasRetentionCandidates();
 
     /**
      * Selects the dead entries to retain. Runs once, on a worker.
@@ -31,7 +31,7 @@ public interface SegmentRewrite {
      * @param others summaries of all other segments, including the active one
      * @return the offsets of the entries to retain
      */
-    List<Integer> survivors(List<SegmentSummary> others);
+    List<Integer> offsetsToRetain(List<SegmentSummary> others);
 
     /**
      * Returns true if the user has reread the log during this round and may again reference entries that it had

@@ -1,7 +1,7 @@
 package io.kvcluster.node.storage.log;
 
 import io.kvcluster.node.seams.Disk.DiskFile;
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Queue;
@@ -21,10 +21,10 @@ final class SegmentScan {
          *
          * @param payloadAt position of the payload in {@code buffer}
          */
-        void found(Head head, ByteBuffer buffer, int payloadAt) throws IOException;
+        void onEntry(Header header, ByteBuffer buffer, int payloadAt) throws IOException;
 
         /** Receives a byte range that is neither an entry nor all zeros. */
-        void invalid(int from, int to);
+        void onCorruptRange(int from, int to);
     }
 
     private static final int WINDOW = 1 << 20;
@@ -34,11 +34,11 @@ final class SegmentScan {
     private final int end;
     /**
      * Whether each call of {@link #next} uses its own window, which stays valid until it is passed to {@link
-     * #free(ByteBuffer)}.
+     * #releaseWindow(ByteBuffer)}.
      */
     private final boolean slices;
     /** Windows available for reuse. */
-    private final Queue<ByteBuffer> free = new ConcurrentLinkedQueue<>();
+    private final Queue<ByteBuffer> freeWindows = new ConcurrentLinkedQueue<>();
 
     private final int windowBytes;
     private ByteBuffer window;
@@ -78,9 +78,9 @@ final class SegmentScan {
     }
 
     /** Releases a window for reuse. Thread-safe. */
-    void free(ByteBuffer read) {
+    void releaseWindow(ByteBuffer read) {
         if (read.capacity() == windowBytes) { // other sizes were allocated for a single large entry
-            free.add(read);
+            freeWindows.add(read);
         }
     }
 
@@ -88,52 +88,52 @@ final class SegmentScan {
     boolean next(int bytes, Visitor visitor) throws IOException {
         int stop = (int) Math.min(end, (long) at + bytes);
         if (slices) {
-            ByteBuffer unused = free.poll();
+            ByteBuffer unused = freeWindows.poll();
             window = unused == null ? ByteBuffer.allocate(windowBytes) : unused;
             window.limit(0);
         }
         int first = at;
-        while (at < stop && at + LogFormat.HEADER <= end) {
-            if (slices && at > first && !isWholeInWindow()) {
+        while (at < stop && at + LogFormat.HEADER_BYTES <= end) {
+            if (slices && at > first && !fitsInWindow()) {
                 return true;
             }
-            Head head = read(at);
+            Header head = read(at);
             if (head == null) {
                 invalidFrom = invalidFrom < 0 && !zeroAt(at) ? at : invalidFrom;
                 at += LogFormat.ALIGN;
                 continue;
             }
             if (invalidFrom >= 0) {
-                visitor.invalid(invalidFrom, at);
+                visitor.onCorruptRange(invalidFrom, at);
                 invalidFrom = -1;
             }
-            visitor.found(head, window, at - windowAt + LogFormat.HEADER);
+            visitor.onEntry(head, window, at - windowAt + LogFormat.HEADER_BYTES);
             at += LogFormat.pad(head.at().length());
         }
-        if (at + LogFormat.HEADER <= end) {
+        if (at + LogFormat.HEADER_BYTES <= end) {
             return true;
         }
         if (invalidFrom >= 0) {
-            visitor.invalid(invalidFrom, end);
+            visitor.onCorruptRange(invalidFrom, end);
             invalidFrom = -1;
         }
         return false;
     }
 
-    private @Nullable Head read(int at) throws IOException {
-        show(at, LogFormat.HEADER);
+    private @Nullable Header read(int at) throws IOException {
+        loadWindow(at, LogFormat.HEADER_BYTES);
         int length = format.claimedLength(window, at - windowAt);
         if (length < 0 || length > end - at) {
             return null;
         }
-        show(at, length);
-        return format.read(window, at - windowAt, at, length);
+        loadWindow(at, length);
+        return format.verifyHeader(window, at - windowAt, at, length);
     }
 
     /** Returns true if the bytes at the current position can be examined without moving the window. */
-    private boolean isWholeInWindow() {
+    private boolean fitsInWindow() {
         int left = windowAt + window.limit() - at;
-        return left >= LogFormat.HEADER && left >= format.claimedLength(window, at - windowAt);
+        return left >= LogFormat.HEADER_BYTES && left >= format.claimedLength(window, at - windowAt);
     }
 
     private boolean zeroAt(int at) {
@@ -141,7 +141,7 @@ final class SegmentScan {
     }
 
     /** Loads the byte range into the window if necessary. */
-    private void show(int at, int length) throws IOException {
+    private void loadWindow(int at, int length) throws IOException {
         if (at >= windowAt && at + length <= windowAt + window.limit()) {
             return;
         }

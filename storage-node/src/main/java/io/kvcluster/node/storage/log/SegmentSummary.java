@@ -7,7 +7,7 @@ import java.util.Map;
  * A compact summary of a segment, about two bytes per key, that can prove that the segment has no older entry of a key.
  * Immutable once built.
  *
- * <p>It consists of a Bloom filter of the keys and the LSN range per entry type and {@link EntryType#group}. With 16
+ * <p>It consists of a Bloom filter of the keys and the LSN range per entry type and {@link EntryType#summaryKey}. With 16
  * bits and 8 probes per key, the filter has 6 false positives in 10,000. A false positive only retains an entry for
  * longer.
  */
@@ -52,7 +52,7 @@ public final class SegmentSummary implements EntryVisitor {
     @Override
     public void visit(IndexedEntry entry) {
         Range range = ranges.computeIfAbsent(entry.type(), absent -> new HashMap<>())
-                .computeIfAbsent(entry.type().group(entry), absent -> new Range());
+                .computeIfAbsent(entry.type().summaryKey(entry), absent -> new Range());
         range.first = Math.min(range.first, entry.lsn());
         range.last = Math.max(range.last, entry.lsn());
         if (entry.key().length > 0) {
@@ -77,7 +77,7 @@ public final class SegmentSummary implements EntryVisitor {
      *
      * @param hash the result of {@link #hash}
      */
-    public boolean mayHold(long hash) {
+    public boolean mayContain(long hash) {
         for (int probe = 0; probe < PROBES; probe++) {
             int bit = bit(hash, probe);
             if ((bits[bit / Long.SIZE] & (1L << bit)) == 0) {
@@ -87,15 +87,15 @@ public final class SegmentSummary implements EntryVisitor {
         return true;
     }
 
-    /** Returns the lowest LSN for this type and {@link EntryType#group}, or {@code Long.MAX_VALUE} if there is none. */
-    public long first(EntryType type, long group) {
-        Range range = ranges.getOrDefault(type, Map.of()).get(group);
+    /** Returns the lowest LSN for this type and {@link EntryType#summaryKey}, or {@code Long.MAX_VALUE} if there is none. */
+    public long firstLsn(EntryType type, long summaryKey) {
+        Range range = ranges.getOrDefault(type, Map.of()).get(summaryKey);
         return range == null ? Long.MAX_VALUE : range.first;
     }
 
-    /** Returns the highest LSN for this type and {@link EntryType#group}, or 0 if there is none. */
-    public long last(EntryType type, long group) {
-        Range range = ranges.getOrDefault(type, Map.of()).get(group);
+    /** Returns the highest LSN for this type and {@link EntryType#summaryKey}, or 0 if there is none. */
+    public long lastLsn(EntryType type, long summaryKey) {
+        Range range = ranges.getOrDefault(type, Map.of()).get(summaryKey);
         return range == null ? 0 : range.last;
     }
 }

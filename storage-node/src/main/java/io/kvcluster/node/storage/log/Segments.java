@@ -24,14 +24,14 @@ final class Segments {
     private final long storeId;
     private final int incarnation;
     private final LogMeter meter;
-    private final List<Sealed> sealed;
+    private final List<SealedSegment> sealed;
     private SegmentFile active;
     private int version;
     private LogFormat format;
     private int position;
     private long length;
     private long writtenLsn;
-    private boolean unforced;
+    private boolean hasUnsyncedData;
     private volatile long durableLsn;
     private volatile Map<Integer, SegmentFile> files = Map.of();
 
@@ -71,7 +71,7 @@ final class Segments {
     }
 
     Log.View view() {
-        return new Log.View(sealed, new Sealed(active, writtenLsn, position));
+        return new Log.View(sealed, new SealedSegment(active, writtenLsn, position));
     }
 
     int count() {
@@ -84,7 +84,7 @@ final class Segments {
     }
 
     /**
-     * Returns the format version of the active segment. It accepts entries whose {@link LogEntry#since} is no higher.
+     * Returns the format version of the active segment. It accepts entries whose {@link LogEntry#minFormatVersion} is no higher.
      */
     int version() {
         return version;
@@ -112,8 +112,8 @@ final class Segments {
         return writtenLsn;
     }
 
-    boolean unforced() {
-        return unforced;
+    boolean hasUnsyncedData() {
+        return hasUnsyncedData;
     }
 
     /**
@@ -121,47 +121,46 @@ final class Segments {
      *
      * @param lastLsn the highest LSN in the batch
      */
-    void write(ByteBuffer group, long lastLsn) throws IOException {
-        int length = group.remaining();
-        active.file().write(group, position);
+    void write(ByteBuffer batch, long lastLsn) throws IOException {
+        int length = batch.remaining();
+        active.file().write(batch, position);
         position += length;
-        meter.appended(length);
+        meter.recordAppend(length);
         writtenLsn = lastLsn;
-        unforced = true;
+        hasUnsyncedData = true;
     }
 
     /** Syncs all written data to disk. */
     void force() throws IOException {
-        if (!unforced) {
+        if (!hasUnsyncedData) {
             return;
         }
         long before = clock.nanos();
         active.file().force();
-        meter.fsync(before, clock.nanos());
-        unforced = false;
+        meter.recordFsync(before, clock.nanos());
+        hasUnsyncedData = false;
         durableLsn = writtenLsn;
     }
 
     /** Ends the active segment at {@code end} and disregards the bytes after it. All earlier bytes must be durable. */
-    void cutOff(int end, long lastLsn) {
+    void rollBackTo(int end, long lastLsn) {
         position = end;
         writtenLsn = lastLsn;
-        unforced = false;
+        hasUnsyncedData = false;
     }
 
     /**
      * Seals the active segment, which the caller must have synced, and switches to the next.
      *
      * @param next the preallocated file, still under its temporary name
-     * @param needs minimum format version of the new segment
+     * @param minFormatVersion minimum format version of the new segment
      * @return the sealed segment, or null if the disk was full, in which case {@code next} is closed and nothing else
      *     changes
      */
-    @Nullable
-    Sealed rotate(DiskFile next, int needs, long hlcFloor) throws IOException {
+    @Nullable SealedSegment rotate(DiskFile next, int minFormatVersion, long hlcFloor) throws IOException {
         int number = active.number() + 1;
         SegmentHeader header = new SegmentHeader(
-                Math.max(version, needs),
+                Math.max(version, minFormatVersion),
                 storeId,
                 number,
                 active.number(),
@@ -177,10 +176,10 @@ final class Segments {
             next.close();
             return null;
         }
-        SegmentFile.publish(disk, SegmentSupply.temporary(number), number);
-        Sealed finished = new Sealed(active, writtenLsn, position);
+        SegmentFile.publish(disk, SegmentAllocator.temporary(number), number);
+        SealedSegment finished = new SealedSegment(active, writtenLsn, position);
         sealed.add(finished);
-        meter.sealed(position);
+        meter.recordSegmentSealed(position);
         active = new SegmentFile(number, writtenLsn + 1, next);
         length = next.length();
         version = header.format();
@@ -195,12 +194,12 @@ final class Segments {
      *
      * @return the updated gaps, which recovery needs
      */
-    SegmentGaps remove(Sealed removed, SegmentGaps gaps, long hlcFloor) {
+    SegmentGaps remove(SealedSegment removed, SegmentGaps gaps, long hlcFloor) {
         int index = sealed.indexOf(removed);
         Invariant.check(index >= 0, "the segment to remove must be a sealed segment of this log");
         SegmentGaps now = gaps.with(index == 0 ? null : sealed.get(index - 1), removed, hlcFloor);
         sealed.remove(index);
-        meter.removed(removed.end());
+        meter.recordSegmentRemoved(removed.end());
         publish();
         return now;
     }

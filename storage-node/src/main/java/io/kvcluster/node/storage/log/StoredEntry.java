@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * An entry read from the log. A relocated entry appears with its original type and payload.
  *
  * @param lsn the LSN under which the entry was first written
- * @param from holds the payload at {@code payloadAt}; during a scan, valid only within the visitor call
+ * @param buffer holds the payload at {@code payloadAt}; during a scan, valid only within the visitor call
  */
 public record StoredEntry(
         EntryType type,
@@ -14,7 +14,7 @@ public record StoredEntry(
         long lsn,
         long hlc,
         Location at,
-        ByteBuffer from,
+        ByteBuffer buffer,
         int payloadAt,
         int payloadBytes)
-        implements LogReader.Found {}
+        implements LogReader.ReadOutcome {}

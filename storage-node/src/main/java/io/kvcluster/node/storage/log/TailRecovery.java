@@ -2,7 +2,7 @@ package io.kvcluster.node.storage.log;
 
 import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Disk.DiskFile;
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -21,24 +21,24 @@ final class TailRecovery implements SegmentScan.Visitor {
     private final LogFormat format;
     private final long durableLsn;
     private final long hlcFloor;
-    private final GroupBuffer group;
+    private final CommitBatchBuffer batch;
     private long lastLsn;
     /** The next LSN expected in the old segment if there is no hole. */
-    private long nextFound;
+    private long expectedLsn;
 
     private boolean hasHole;
-    private long givenUp;
+    private long discardedEntries;
     private int position = SegmentHeader.BYTES;
 
     private TailRecovery(DiskFile target, LogFormat format, long durableLsn, long hlcFloor, int end) {
-        this.group = new GroupBuffer(Math.min(CHUNK, end));
+        this.batch = new CommitBatchBuffer(Math.min(CHUNK, end));
         this.target = target;
         this.format = format;
         this.durableLsn = durableLsn;
         this.hlcFloor = hlcFloor;
         this.lastLsn = durableLsn;
-        this.nextFound = durableLsn + 1;
-        group.begin(position);
+        this.expectedLsn = durableLsn + 1;
+        batch.reset(position);
     }
 
     /** The new active segment, with its write offset and last LSN. */
@@ -64,7 +64,7 @@ final class TailRecovery implements SegmentScan.Visitor {
         new SegmentScan(from.file(), formats.of(from.number()), found.end()).run(copy);
         copy.flush();
         Invariant.check(
-                copy.lastLsn - copy.durableLsn + copy.givenUp == found.tailFound(),
+                copy.lastLsn - copy.durableLsn + copy.discardedEntries == found.tailEntries(),
                 "the log tail must not change during recovery");
         target.write(header.withDurableLsn(copy.lastLsn).encode(), 0);
         target.force();
@@ -75,40 +75,40 @@ final class TailRecovery implements SegmentScan.Visitor {
     /** Returns the size of the tail plus batch headers: one per chunk, and one per entry larger than a chunk. */
     private static int bytesNeeded(ActiveSegmentRecovery found) {
         int tail = found.end() - found.durableEnd();
-        return SegmentHeader.BYTES + tail + GroupBuffer.HEAD_BYTES * (2 + 2 * (tail / CHUNK));
+        return SegmentHeader.BYTES + tail + CommitBatchBuffer.HEADER_BYTES * (2 + 2 * (tail / CHUNK));
     }
 
     @Override
-    public void found(Head head, ByteBuffer buffer, int payloadAt) throws IOException {
-        if (head.type() == LogMark.GROUP || head.lsn() <= durableLsn) {
+    public void onEntry(Header head, ByteBuffer buffer, int payloadAt) throws IOException {
+        if (head.type() == ControlEntryType.BATCH_HEADER || head.lsn() <= durableLsn) {
             return;
         }
-        hasHole |= head.lsn() != nextFound++;
-        if (hasHole && head.type().chained()) {
-            givenUp++;
+        hasHole |= head.lsn() != expectedLsn++;
+        if (hasHole && head.type().dependsOnEarlierEntries()) {
+            discardedEntries++;
             return;
         }
-        if (!group.hasRoomFor(head.payloadBytes()) && !group.isEmpty()) {
+        if (!batch.hasSpaceFor(head.payloadBytes()) && !batch.isEmpty()) {
             flush();
         }
         ByteBuffer payload =
                 buffer.duplicate().limit(payloadAt + head.payloadBytes()).position(payloadAt);
         lastLsn++;
-        group.add(format, head, lastLsn, payload);
+        batch.add(format, head, lastLsn, payload);
     }
 
     @Override
-    public void invalid(int from, int to) {
+    public void onCorruptRange(int from, int to) {
         // Invalid bytes are discarded, because the old segment ends before the tail.
     }
 
     private void flush() throws IOException {
-        if (!group.isEmpty()) {
-            ByteBuffer bytes = group.finish(format, durableLsn, hlcFloor);
+        if (!batch.isEmpty()) {
+            ByteBuffer bytes = batch.finish(format, durableLsn, hlcFloor);
             int length = bytes.remaining();
             target.write(bytes, position);
             position += length;
-            group.begin(position);
+            batch.reset(position);
         }
     }
 }

@@ -7,7 +7,7 @@
  * <li>{@link io.kvcluster.node.storage.log.Log#append} queues the entry from any thread.
  * <li>{@link io.kvcluster.node.storage.log.LogWriter} runs on the log loop. It handles segment rotation and a full
  * disk.
- * <li>{@link io.kvcluster.node.storage.log.GroupWriter} assigns log sequence numbers (LSNs) to the queued entries and
+ * <li>{@link io.kvcluster.node.storage.log.CommitBatchWriter} assigns log sequence numbers (LSNs) to the queued entries and
  * writes them as one <em>commit batch</em>, with one fsync.
  * <li>The entry's callback runs on the event loop that the entry names as its owner.
  * </ol>

@@ -17,7 +17,7 @@ enum RaftEntryType implements EntryType {
      */
     STATE(9);
 
-    static final int HEAD = 2 * Long.BYTES;
+    static final int PREFIX_BYTES = 2 * Long.BYTES;
     private static final byte[] NO_KEY = {};
 
     private final byte code;
@@ -32,36 +32,36 @@ enum RaftEntryType implements EntryType {
     }
 
     @Override
-    public int since() {
+    public int minFormatVersion() {
         return 2;
     }
 
     @Override
-    public boolean forced() {
+    public boolean requiresFsync() {
         return true;
     }
 
     @Override
-    public boolean chained() {
+    public boolean dependsOnEarlierEntries() {
         return true;
     }
 
     @Override
-    public boolean counted() {
+    public boolean isCountedInIndex() {
         return true;
     }
 
     @Override
     public IndexedEntry index(StoredEntry entry) {
-        byte[] numbers = new byte[HEAD];
-        entry.from().get(entry.payloadAt(), numbers);
+        byte[] numbers = new byte[PREFIX_BYTES];
+        entry.buffer().get(entry.payloadAt(), numbers);
         return new IndexedEntry(this, entry.partition(), entry.lsn(), entry.at(), NO_KEY, numbers);
     }
 
     /** Returns the opaque bytes after the two numbers. */
     static byte[] bytes(StoredEntry entry) {
-        byte[] bytes = new byte[entry.payloadBytes() - HEAD];
-        entry.from().get(entry.payloadAt() + HEAD, bytes);
+        byte[] bytes = new byte[entry.payloadBytes() - PREFIX_BYTES];
+        entry.buffer().get(entry.payloadAt() + PREFIX_BYTES, bytes);
         return bytes;
     }
 }

@@ -20,7 +20,7 @@ public interface RaftLog {
      * @param summarize runs on a reader thread for one entry at a time, so that a long log is never entirely in memory;
      *     returns null for an entry that it cannot decode
      */
-    <T> void kept(int partition, Function<byte[], @Nullable T> summarize, Consumer<Kept<T>> done);
+    <T> void load(int partition, Function<byte[], @Nullable T> summarize, Consumer<Recovered<T>> done);
 
     /** Reads durable entries. The result ends before the first one that is damaged or no longer in the log. */
     void read(int partition, long first, int count, Consumer<List<byte[]>> done);
@@ -34,17 +34,17 @@ public interface RaftLog {
     void write(int partition, Write write, Runnable durable);
 
     /** Discards the Raft group's state and entries after the store has left the partition. */
-    void forget(int partition);
+    void discard(int partition);
 
     /**
      * The output of one Raft step that must be persisted.
      *
      * @param state the new persistent state, or empty if it is unchanged
-     * @param start entries up to this index are no longer needed
-     * @param last index of the entry that the new entries follow; existing entries after it are truncated
+     * @param compactedIndex entries up to this index are no longer needed
+     * @param previousIndex index of the entry that the new entries follow; existing entries after it are truncated
      * @param entries the new entries; neither their contents nor their buffer positions may change
      */
-    record Write(byte[] state, long start, long last, List<ByteBuffer> entries) {
+    record Write(byte[] state, long compactedIndex, long previousIndex, List<ByteBuffer> entries) {
         public Write {
             entries = List.copyOf(entries);
         }
@@ -55,25 +55,25 @@ public interface RaftLog {
      *
      * @param state the persistent state, or null if there is none or it is damaged
      * @param stateLost whether the state is damaged
-     * @param first index of the first entry
+     * @param firstIndex index of the first entry
      * @param entries the entries before the first damaged one
-     * @param last index of the last entry that was written
+     * @param lastIndex index of the last entry that was written
      * @param lastEntry that entry, or null if it is damaged or the log is empty
      */
-    record Kept<T>(
+    record Recovered<T>(
             byte @Nullable [] state,
             boolean stateLost,
-            long first,
+            long firstIndex,
             List<T> entries,
-            long last,
+            long lastIndex,
             @Nullable T lastEntry) {
-        public Kept {
+        public Recovered {
             entries = List.copyOf(entries);
         }
 
         /** Returns true if neither the state nor any entry is damaged. */
-        public boolean whole() {
-            return !stateLost && first + entries.size() == last + 1;
+        public boolean isIntact() {
+            return !stateLost && firstIndex + entries.size() == lastIndex + 1;
         }
     }
 }

@@ -5,7 +5,7 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.EntryType;
 import io.kvcluster.node.storage.log.Log;
 import io.kvcluster.node.storage.log.LogEntry;
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import io.kvcluster.node.storage.log.LogUser;
 import io.kvcluster.node.storage.log.SegmentRewrite;
 import java.nio.ByteBuffer;
@@ -21,20 +21,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link RaftLog} on the store's log. A write queues one log entry for the state and one per Raft entry.
- * Their callbacks record the locations in the partition's {@link PartitionBook}, which the partition's core loop owns.
+ * Their callbacks record the locations in the partition's {@link RaftLogIndex}, which the partition's core loop owns.
  */
 public final class RaftLogs implements RaftLog, LogUser {
     private static final ByteBuffer NONE = ByteBuffer.allocate(0);
 
     private final Log log;
-    private final LoopBooks[] loops;
+    private final RaftLogShard[] shards;
 
-    /** @param loops the core loops; loop {@code p % loops.length} owns partition {@code p} */
-    public RaftLogs(Log log, Loop[] loops, Worker readers) {
+    /** @param shards the core loops; loop {@code p % loops.length} owns partition {@code p} */
+    public RaftLogs(Log log, Loop[] shards, Worker readers) {
         this.log = log;
-        this.loops = new LoopBooks[loops.length];
-        for (int i = 0; i < loops.length; i++) {
-            this.loops[i] = new LoopBooks(i, loops.length, loops[i], log, readers);
+        this.shards = new RaftLogShard[shards.length];
+        for (int i = 0; i < shards.length; i++) {
+            this.shards[i] = new RaftLogShard(i, shards.length, shards[i], log, readers);
         }
     }
 
@@ -48,85 +48,91 @@ public final class RaftLogs implements RaftLog, LogUser {
      * @param found a snapshot of the log; Raft groups write nothing until the scan completes
      */
     public void recover(Log.View found) {
-        FoundInLog entries = new FoundInLog();
+        RecoveredRaftEntries entries = new RecoveredRaftEntries();
         log.recover(found, entries, () -> {
-            for (LoopBooks books : loops) {
-                books.loop().post(() -> books.recovered(entries));
+            for (RaftLogShard shard : shards) {
+                shard.loop().post(() -> shard.finishRecovery(entries));
             }
         });
     }
 
-    private LoopBooks of(int partition) {
-        return loops[partition % loops.length];
+    private RaftLogShard shardOf(int partition) {
+        return shards[partition % shards.length];
     }
 
     @Override
-    public <T> void kept(int partition, Function<byte[], @Nullable T> summarize, Consumer<Kept<T>> done) {
-        of(partition).kept(partition, summarize, done);
+    public <T> void load(int partition, Function<byte[], @Nullable T> summarize, Consumer<Recovered<T>> done) {
+        shardOf(partition).load(partition, summarize, done);
     }
 
     @Override
     public void read(int partition, long first, int count, Consumer<List<byte[]>> done) {
-        of(partition).read(partition, first, count, done);
+        shardOf(partition).read(partition, first, count, done);
     }
 
     @Override
     public void write(int partition, Write write, Runnable durable) {
-        LoopBooks books = of(partition);
-        PartitionBook book = books.book(partition);
+        RaftLogShard shard = shardOf(partition);
+        RaftLogIndex logIndex = shard.indexOf(partition);
         int left = write.entries().size();
         if (write.state().length > 0) {
-            state(
+            appendState(
                     partition,
-                    write.start(),
-                    write.last(),
+                    write.compactedIndex(),
+                    write.previousIndex(),
                     ByteBuffer.wrap(write.state()),
                     left == 0 ? durable : () -> {});
         }
         for (int i = 0; i < write.entries().size(); i++) {
-            long index = write.last() + 1 + i;
+            long index = write.previousIndex() + 1 + i;
             append(
-                    books,
+                    shard,
                     partition,
                     RaftEntryType.ENTRY,
                     index,
-                    write.start(),
+                    write.compactedIndex(),
                     write.entries().get(i),
-                    new End() {
+                    new IndexingCallback() {
                         @Override
-                        void written(PartitionBook.Kept kept) {
-                            book.entry(kept, index, write.start());
+                        void addToIndex(RaftLogIndex.StoredAt kept) {
+                            logIndex.recordEntry(kept, index, write.compactedIndex());
                         }
                     }.then(--left == 0 ? durable : () -> {}));
         }
     }
 
     private void append(
-            LoopBooks books, int partition, RaftEntryType type, long first, long second, ByteBuffer bytes, End end) {
+            RaftLogShard shard,
+            int partition,
+            RaftEntryType type,
+            long first,
+            long second,
+            ByteBuffer bytes,
+            IndexingCallback callback) {
         // Rejected only while the store is closing. The callback then never runs, so no dependent message is sent.
-        log.offer(new Entry(type, books.number(), partition, first, second, bytes, end));
-        books.callLog();
+        log.enqueue(new Entry(type, shard.number(), partition, first, second, bytes, callback));
+        shard.scheduleLogWakeup();
     }
 
     @Override
-    public void forget(int partition) {
-        state(partition, 0, 0, NONE, () -> {});
+    public void discard(int partition) {
+        appendState(partition, 0, 0, NONE, () -> {});
     }
 
-    private void state(int partition, long start, long last, ByteBuffer state, Runnable durable) {
-        LoopBooks books = of(partition);
-        PartitionBook book = books.book(partition);
+    private void appendState(int partition, long start, long last, ByteBuffer state, Runnable durable) {
+        RaftLogShard shard = shardOf(partition);
+        RaftLogIndex logIndex = shard.indexOf(partition);
         append(
-                books,
+                shard,
                 partition,
                 RaftEntryType.STATE,
                 start,
                 last,
                 state,
-                new End() {
+                new IndexingCallback() {
                     @Override
-                    void written(PartitionBook.Kept kept) {
-                        book.state(kept, start, last);
+                    void addToIndex(RaftLogIndex.StoredAt kept) {
+                        logIndex.recordState(kept, start, last);
                     }
                 }.then(durable));
     }
@@ -139,18 +145,18 @@ public final class RaftLogs implements RaftLog, LogUser {
     }
 
     @Override
-    public void liveBytes(Consumer<Optional<Map<Integer, Long>>> answer) {
+    public void liveBytes(Consumer<Optional<Map<Integer, Long>>> callback) {
         List<Map<Integer, Long>> parts = new ArrayList<>();
         boolean[] known = {true};
-        int[] waiting = {loops.length};
-        for (LoopBooks books : loops) {
-            books.loop().post(() -> {
-                Optional<Map<Integer, Long>> bytes = books.liveBytes();
+        int[] waiting = {shards.length};
+        for (RaftLogShard shard : shards) {
+            shard.loop().post(() -> {
+                Optional<Map<Integer, Long>> bytes = shard.liveBytes();
                 log.loop().post(() -> {
                     known[0] &= bytes.isPresent();
                     bytes.ifPresent(parts::add);
                     if (--waiting[0] == 0) {
-                        answer.accept(known[0] ? Optional.of(sum(parts)) : Optional.empty());
+                        callback.accept(known[0] ? Optional.of(sum(parts)) : Optional.empty());
                     }
                 });
             });
@@ -165,7 +171,7 @@ public final class RaftLogs implements RaftLog, LogUser {
 
     @Override
     public SegmentRewrite beginRewrite() {
-        return new RaftRewrite(log, loops);
+        return new RaftRewrite(log, shards);
     }
 
     private static final class Entry extends LogEntry {
@@ -174,7 +180,7 @@ public final class RaftLogs implements RaftLog, LogUser {
         private final ByteBuffer bytes;
 
         private Entry(
-                RaftEntryType type, int owner, int partition, long first, long second, ByteBuffer bytes, End end) {
+                RaftEntryType type, int owner, int partition, long first, long second, ByteBuffer bytes, Callback end) {
             super(type, owner, partition, 0, end);
             this.first = first;
             this.second = second;
@@ -183,7 +189,7 @@ public final class RaftLogs implements RaftLog, LogUser {
 
         @Override
         protected int payloadBytes() {
-            return RaftEntryType.HEAD + bytes.remaining();
+            return RaftEntryType.PREFIX_BYTES + bytes.remaining();
         }
 
         @Override
@@ -192,23 +198,23 @@ public final class RaftLogs implements RaftLog, LogUser {
         }
     }
 
-    private abstract static class End implements LogEntry.End {
+    private abstract static class IndexingCallback implements LogEntry.Callback {
         private Runnable then = () -> {};
 
-        final End then(Runnable next) {
+        final IndexingCallback then(Runnable next) {
             then = next;
             return this;
         }
 
-        abstract void written(PartitionBook.Kept kept);
+        abstract void addToIndex(RaftLogIndex.StoredAt kept);
 
         @Override
-        public final void durable(Head head) {
-            written(new PartitionBook.Kept(head.lsn(), head.at()));
+        public final void onDurable(Header head) {
+            addToIndex(new RaftLogIndex.StoredAt(head.lsn(), head.at()));
             then.run();
         }
 
         @Override
-        public final void refused(LogEntry.Refusal why) {}
+        public final void onRefused(LogEntry.Refusal why) {}
     }
 }

@@ -1,8 +1,8 @@
 package io.kvcluster.node.storage.raft;
 
-import io.kvcluster.node.storage.log.Copies;
 import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.storage.log.Log;
+import io.kvcluster.node.storage.log.Relocation;
 import io.kvcluster.node.storage.log.SegmentRewrite;
 import io.kvcluster.node.storage.log.SegmentSummary;
 import io.kvcluster.node.storage.log.StoredEntry;
@@ -18,47 +18,48 @@ import java.util.TreeMap;
  */
 final class RaftRewrite implements SegmentRewrite {
     private final Log log;
-    private final LoopBooks[] loops;
+    private final RaftLogShard[] shards;
 
-    RaftRewrite(Log log, LoopBooks[] loops) {
+    RaftRewrite(Log log, RaftLogShard[] shards) {
         this.log = log;
-        this.loops = loops;
+        this.shards = shards;
     }
 
     @Override
-    public void rewrite(List<StoredEntry> entries, Copies copies) {
+    public void rewrite(List<StoredEntry> entries, Relocation relocation) {
         Map<Integer, List<StoredEntry>> byLoop = new TreeMap<>();
         for (StoredEntry entry : entries) {
-            byLoop.computeIfAbsent(entry.partition() % loops.length, absent -> new ArrayList<>())
+            byLoop.computeIfAbsent(entry.partition() % shards.length, absent -> new ArrayList<>())
                     .add(entry);
         }
         byLoop.forEach((number, some) -> {
-            copies.begun();
-            loops[number].loop().post(() -> rewrite(loops[number], some, copies));
+            relocation.beginSubtask();
+            shards[number].loop().post(() -> rewrite(shards[number], some, relocation));
         });
     }
 
-    private void rewrite(LoopBooks books, List<StoredEntry> entries, Copies all) {
-        Copies copies = log.copies(books.number(), result -> log.loop().post(() -> all.ended(result)));
+    private void rewrite(RaftLogShard shard, List<StoredEntry> entries, Relocation all) {
+        Relocation relocation =
+                log.newRelocation(shard.number(), result -> log.loop().post(() -> all.completeSubtask(result)));
         for (StoredEntry entry : entries) {
-            PartitionBook book = books.book(entry.partition());
+            RaftLogIndex logIndex = shard.indexOf(entry.partition());
             Long index =
-                    entry.type() == RaftEntryType.ENTRY ? (Long) entry.from().getLong(entry.payloadAt()) : null;
+                    entry.type() == RaftEntryType.ENTRY ? (Long) entry.buffer().getLong(entry.payloadAt()) : null;
             Location from = entry.at();
-            if (book.needs(index, from)) {
-                copies.add(entry, to -> book.moved(index, from, to));
+            if (logIndex.isLive(index, from)) {
+                relocation.add(entry, to -> logIndex.relocate(index, from, to));
             }
         }
-        copies.end();
+        relocation.finish();
     }
 
     @Override
-    public boolean isUndecided() {
+    public boolean hasRetentionCandidates() {
         return false;
     }
 
     @Override
-    public List<Integer> survivors(List<SegmentSummary> others) {
+    public List<Integer> offsetsToRetain(List<SegmentSummary> others) {
         return List.of();
     }
 }

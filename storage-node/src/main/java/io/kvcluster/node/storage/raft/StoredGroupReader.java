@@ -31,21 +31,21 @@ final class StoredGroupReader {
         return outdated;
     }
 
-    <T> RaftLog.Kept<T> kept(
+    <T> RaftLog.Recovered<T> load(
             @Nullable Location state,
             long first,
-            List<@Nullable Location> places,
+            List<@Nullable Location> locations,
             Function<byte[], @Nullable T> summarize) {
         byte[] stateBytes = state == null ? null : read(state, "state");
-        List<T> entries = entries(first, places, summarize);
-        long last = first + places.size() - 1;
+        List<T> entries = entries(first, locations, summarize);
+        long last = first + locations.size() - 1;
         T lastEntry = null;
-        if (entries.size() < places.size()) {
-            lastEntry = entry(last, places.getLast(), summarize);
+        if (entries.size() < locations.size()) {
+            lastEntry = entry(last, locations.getLast(), summarize);
         } else if (!entries.isEmpty()) {
             lastEntry = entries.getLast();
         }
-        return new RaftLog.Kept<>(
+        return new RaftLog.Recovered<>(
                 stateBytes == null || stateBytes.length == 0 ? null : stateBytes,
                 state != null && stateBytes == null,
                 first,
@@ -55,9 +55,9 @@ final class StoredGroupReader {
     }
 
     /** Reads entries up to the first one that is missing or damaged. */
-    <T> List<T> entries(long first, List<@Nullable Location> places, Function<byte[], @Nullable T> decode) {
-        List<T> entries = new ArrayList<>(places.size());
-        for (Location at : places) {
+    <T> List<T> entries(long first, List<@Nullable Location> locations, Function<byte[], @Nullable T> decode) {
+        List<T> entries = new ArrayList<>(locations.size());
+        for (Location at : locations) {
             T entry = entry(first + entries.size(), at, decode);
             if (entry == null) {
                 break;

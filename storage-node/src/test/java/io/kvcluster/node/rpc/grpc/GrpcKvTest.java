@@ -368,12 +368,12 @@ class GrpcKvTest {
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(GrpcBadInputTest.info(error).getReason()).isEqualTo("OVERLOADED");
         assertThat(GrpcBadInputTest.info(error).getMetadataOrThrow("retryable")).isEqualTo("true");
-        assertThat(node.grpc.overloaded()).isEqualTo(1);
+        assertThat(node.grpc.overloadRejections()).isEqualTo(1);
         held.forEach(done -> done.accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE)));
         for (var future : futures) {
             assertThat(future.get(10, TimeUnit.SECONDS).getVersion()).isEqualTo(1);
         }
-        await().until(() -> node.grpc.requests() == 0);
+        await().until(() -> node.grpc.inFlightRequests() == 0);
     }
 
     @Test
@@ -383,7 +383,7 @@ class GrpcKvTest {
         var answer = KvServiceGrpc.newFutureStub(channel).put(put());
         await().until(() -> held.size() == 1);
         answer.cancel(true);
-        await().until(() -> node.grpc.requests() == 0);
+        await().until(() -> node.grpc.inFlightRequests() == 0);
         held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE));
         node.store.reset();
         assertThat(kv.put(put()).getVersion()).isPositive();

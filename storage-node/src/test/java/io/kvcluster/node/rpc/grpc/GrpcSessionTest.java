@@ -163,7 +163,7 @@ class GrpcSessionTest {
     void noMoreIsReadWhileAWindowOfRequestsWaits() {
         Queue<Consumer<Outcome>> held = new ConcurrentLinkedQueue<>();
         node.store.behave((_, done) -> held.add(done));
-        int messages = 3 * ClientSession.WINDOW / 256;
+        int messages = 3 * ClientSession.MAX_PENDING_REQUESTS / 256;
         for (int m = 0; m < messages; m++) {
             SessionRequests.Builder message = SessionRequests.newBuilder();
             for (int i = 1; i <= 256; i++) {
@@ -171,11 +171,11 @@ class GrpcSessionTest {
             }
             session.onNext(message.build());
         }
-        patiently().until(() -> held.size() == ClientSession.WINDOW);
-        assertThat(node.grpc.requests())
+        patiently().until(() -> held.size() == ClientSession.MAX_PENDING_REQUESTS);
+        assertThat(node.grpc.inFlightRequests())
                 .as("those of the window, and the session")
-                .isEqualTo(ClientSession.WINDOW + 1);
-        patiently().during(Duration.ofMillis(200)).until(() -> held.size() == ClientSession.WINDOW);
+                .isEqualTo(ClientSession.MAX_PENDING_REQUESTS + 1);
+        patiently().during(Duration.ofMillis(200)).until(() -> held.size() == ClientSession.MAX_PENDING_REQUESTS);
         Outcome read = new Outcome.NotApplied(io.kvcluster.node.command.Reason.CANNOT_SAY, true, "x");
         patiently().until(() -> {
             for (Consumer<Outcome> done = held.poll(); done != null; done = held.poll()) {
@@ -218,6 +218,6 @@ class GrpcSessionTest {
         patiently().until(() -> held.size() == 1);
         session.onError(Status.CANCELLED.asRuntimeException());
         held.remove().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE));
-        patiently().until(() -> node.grpc.requests() == 0);
+        patiently().until(() -> node.grpc.inFlightRequests() == 0);
     }
 }

@@ -183,9 +183,9 @@ class HttpNodeTest {
     void aClientThatLeavesInTheMiddleOfItsBodyLeavesNothingBehind() throws Exception {
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.send("PUT /kv/a HTTP/1.1\r\nContent-Length: 100000", "{\"value\":".getBytes());
-            await().until(() -> node.http.requests() == 1);
+            await().until(() -> node.http.inFlightRequests() == 1);
         }
-        await().until(() -> node.http.requests() == 0);
+        await().until(() -> node.http.inFlightRequests() == 0);
         assertThat(node.store.seen).isEmpty();
         assertThat(get("/kv/a").status()).isEqualTo(404);
     }
@@ -199,7 +199,7 @@ class HttpNodeTest {
             await().until(() -> held.size() == 1);
         }
         held.getFirst().accept(new Outcome.Applied(1, new byte[0], MapHandler.SERVICE));
-        await().until(() -> node.http.requests() == 0);
+        await().until(() -> node.http.inFlightRequests() == 0);
         node.store.reset();
         assertThat(get("/kv/a").status()).isEqualTo(404);
     }
@@ -221,7 +221,7 @@ class HttpNodeTest {
             assertThat(refused.header("Retry-After")).isEqualTo("1");
             assertThat(get("/health/ready").status()).isEqualTo(200);
             assertThat(get("/metrics").status()).isEqualTo(200);
-            assertThat(node.http.overloaded()).isEqualTo(1);
+            assertThat(node.http.overloadRejections()).isEqualTo(1);
             held.forEach(
                     done -> done.accept(new Outcome.NotApplied(io.kvcluster.node.command.Reason.CANNOT_SAY, true, "")));
             assertThat(first.response().status()).isEqualTo(503);
@@ -235,7 +235,7 @@ class HttpNodeTest {
         node = new RpcFixture(RpcFixture.limits(64, RpcLimits.BODY_BYTES, Duration.ofSeconds(20)));
         try (RawHttp first = new RawHttp(node.http.port())) {
             first.send("POST /batch HTTP/1.1\r\nContent-Length: " + (RpcLimits.BODY_BYTES - 1), "{".getBytes());
-            await().until(() -> node.http.requests() == 1);
+            await().until(() -> node.http.inFlightRequests() == 1);
             await().until(() -> RawHttp.ask(
                                     node.http.port(),
                                     "PUT /kv/a HTTP/1.1\r\nContent-Length: 13",
@@ -247,7 +247,7 @@ class HttpNodeTest {
             assertThat(refused.json().get("reason").textValue()).isEqualTo("OVERLOADED");
             assertThat(refused.json().get("retryable").booleanValue()).isTrue();
         }
-        await().until(() -> node.http.requests() == 0);
+        await().until(() -> node.http.inFlightRequests() == 0);
         assertThat(RawHttp.ask(
                                 node.http.port(),
                                 "PUT /kv/a HTTP/1.1\r\nContent-Length: 13",

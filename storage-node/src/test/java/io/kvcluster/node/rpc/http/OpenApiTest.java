@@ -286,9 +286,9 @@ class OpenApiTest {
                 RawHttp waiting = new RawHttp(full.http.port())) {
             full.store.behave((_, _) -> {});
             waiting.send("GET /kv/a HTTP/1.1", NOTHING);
-            await().until(() -> full.http.requests() == 1);
+            await().until(() -> full.http.inFlightRequests() == 1);
             for (String operation : document.operations().keySet()) {
-                if (!HttpRoutes.isAboutTheNode(operation.substring(operation.indexOf('/')))) {
+                if (!HttpRoutes.isMonitoringPath(operation.substring(operation.indexOf('/')))) {
                     document.covers(
                             operation, RawHttp.ask(full.http.port(), head(call(operation), "", body(operation))));
                 }

@@ -86,7 +86,7 @@ class OtherClientsTest {
                                 + " HTTP/1.1\r\nContent-Type: application/octet-stream\r\nTransfer-Encoding: chunked",
                         "5\r\nvalue\r\n".getBytes(UTF_8));
             }
-            await().atMost(Duration.ofSeconds(30)).until(() -> small.http.requests() == 40);
+            await().atMost(Duration.ofSeconds(30)).until(() -> small.http.inFlightRequests() == 40);
             for (RawHttp client : clients) {
                 client.sendBytes("0\r\n\r\n".getBytes(UTF_8));
                 assertThat(client.response().status()).isEqualTo(200);

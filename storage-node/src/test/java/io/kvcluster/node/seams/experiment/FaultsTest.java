@@ -36,18 +36,18 @@ class FaultsTest {
                         Set.of("127.0.0.1", "127.0.0.2"),
                         OptionalLong.of(0),
                         OptionalLong.of(2)));
-        assertThat(faults.losesTo("127.0.0.2")).isTrue();
-        assertThat(faults.losesFrom("127.0.0.2")).isFalse();
-        assertThat(faults.losesTo("127.0.0.3")).isFalse();
+        assertThat(faults.blocksTo("127.0.0.2")).isTrue();
+        assertThat(faults.blocksFrom("127.0.0.2")).isFalse();
+        assertThat(faults.blocksTo("127.0.0.3")).isFalse();
         assertThat(faults.delayNanos("127.0.0.3")).isZero();
     }
 
     @Test
     void withoutHostsAllPeersAreMeant() {
         Faults faults = Faults.parse("peers.cut=from");
-        assertThat(faults.losesFrom("anywhere")).isTrue();
-        assertThat(faults.losesTo("anywhere")).isFalse();
-        assertThat(faults.separates("anywhere")).isTrue();
+        assertThat(faults.blocksFrom("anywhere")).isTrue();
+        assertThat(faults.blocksTo("anywhere")).isFalse();
+        assertThat(faults.blocksEitherDirection("anywhere")).isTrue();
     }
 
     @ParameterizedTest

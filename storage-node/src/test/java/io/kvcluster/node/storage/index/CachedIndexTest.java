@@ -59,7 +59,7 @@ class CachedIndexTest {
                         .usingRecursiveComparison()
                         .isEqualTo(twin.page(partition, after, 20));
             }
-            assertThat(cached.cached()).isLessThanOrEqualTo(BOUNDS.entries());
+            assertThat(cached.cachedEntries()).isLessThanOrEqualTo(BOUNDS.entries());
         }
         cached.close();
         for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -81,7 +81,7 @@ class CachedIndexTest {
 
     @Test
     void changesThatWaitAreBounded() {
-        for (int number = 0; number < BOUNDS.changed() + 10; number++) {
+        for (int number = 0; number < BOUNDS.dirtyEntries() + 10; number++) {
             cached.put(0, key(number), entry(number, 8));
         }
         assertThat(file.page(0, Optional.empty(), 100)).hasSize(10);
@@ -92,7 +92,7 @@ class CachedIndexTest {
         for (int number = 0; number < 30; number++) {
             cached.put(0, Key.of("x".repeat(4_000) + number), entry(number, 8));
         }
-        assertThat(cached.cached()).isLessThan((int) (BOUNDS.bytes() / 4_000));
+        assertThat(cached.cachedEntries()).isLessThan((int) (BOUNDS.bytes() / 4_000));
         assertThat(cached.get(0, Key.of("x".repeat(4_000) + 0)).lsn()).isZero();
     }
 }

@@ -48,12 +48,12 @@ class MapDbIndexTest {
             }
         }
         Optional<Key> after = Optional.empty();
-        for (List<Row> page = heap.page(3, after, 10); !page.isEmpty(); page = heap.page(3, after, 10)) {
+        for (List<IndexRow> page = heap.page(3, after, 10); !page.isEmpty(); page = heap.page(3, after, 10)) {
             assertThat(mapDb.page(3, after, 10)).usingRecursiveComparison().isEqualTo(page);
             after = Optional.of(page.getLast().key());
         }
         assertThat(mapDb.page(3, after, 10)).isEmpty();
-        mapDb.growAhead(Runnable::run);
+        mapDb.preallocate(Runnable::run);
         mapDb.close();
 
         Index reopened = IndexFactory.mapDb(disk, 32L << 20).open("a.db", Set.of(3));
@@ -68,13 +68,13 @@ class MapDbIndexTest {
         Index index = IndexFactory.mapDb(disk, 32L << 20).create("a.db");
         long before = Files.size(directory.resolve("a.db"));
         List<Runnable> background = new ArrayList<>();
-        index.growAhead(background::add);
-        index.growAhead(background::add);
+        index.preallocate(background::add);
+        index.preallocate(background::add);
         assertThat(background).as("one growth at a time").hasSize(1);
         background.getFirst().run();
         long grown = Files.size(directory.resolve("a.db"));
         assertThat(grown).isGreaterThan(before + (32 << 20));
-        index.growAhead(background::add);
+        index.preallocate(background::add);
         assertThat(background).as("enough is there").hasSize(1);
         index.close();
     }

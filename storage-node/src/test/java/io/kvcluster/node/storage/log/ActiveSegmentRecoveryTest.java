@@ -3,8 +3,8 @@ package io.kvcluster.node.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvcluster.node.storage.log.LogEntry.Head;
-import io.kvcluster.node.storage.log.LogMark.GroupHead;
+import io.kvcluster.node.storage.log.ControlEntryType.BatchHeader;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -16,19 +16,19 @@ class ActiveSegmentRecoveryTest {
     private int offset = FIRST;
 
     private ActiveSegmentRecoveryTest group(long durableLsn, long hlcFloor) {
-        ByteBuffer payload = ByteBuffer.allocate(LogMark.GROUP_BYTES);
-        LogMark.putGroup(payload, new GroupHead(durableLsn, hlcFloor, 1, 64));
-        found.found(new Head(LogMark.GROUP, 0, 0, 0, place(56)), payload, 0);
+        ByteBuffer payload = ByteBuffer.allocate(ControlEntryType.BATCH_HEADER_PAYLOAD_BYTES);
+        ControlEntryType.putBatchHeader(payload, new BatchHeader(durableLsn, hlcFloor, 1, 64));
+        found.onEntry(new Header(ControlEntryType.BATCH_HEADER, 0, 0, 0, place(56)), payload, 0);
         return this;
     }
 
     private ActiveSegmentRecoveryTest record(long lsn, long hlc) {
-        found.found(new Head(TestEntry.KEYED, 1, lsn, hlc, place(60)), ByteBuffer.allocate(0), 0);
+        found.onEntry(new Header(TestEntry.KEYED, 1, lsn, hlc, place(60)), ByteBuffer.allocate(0), 0);
         return this;
     }
 
     private ActiveSegmentRecoveryTest invalid(int bytes) {
-        found.invalid(offset, offset + bytes);
+        found.onCorruptRange(offset, offset + bytes);
         offset += bytes;
         return this;
     }
@@ -45,10 +45,10 @@ class ActiveSegmentRecoveryTest {
         assertThat(found.lastLsn()).isEqualTo(9);
         assertThat(found.durableEnd()).isEqualTo(FIRST);
         assertThat(found.end()).isEqualTo(FIRST);
-        assertThat(found.durableMissing()).isZero();
-        assertThat(found.tailFound()).isZero();
+        assertThat(found.missingDurableEntries()).isZero();
+        assertThat(found.tailEntries()).isZero();
         assertThat(found.tailLost()).isFalse();
-        assertThat(found.isWhole()).isTrue();
+        assertThat(found.isIntact()).isTrue();
         assertThat(found.hlcFloor()).isEqualTo(100);
     }
 
@@ -59,33 +59,33 @@ class ActiveSegmentRecoveryTest {
         assertThat(found.durableEnd()).isEqualTo(FIRST + 56 + 64 + 64);
         assertThat(found.lastLsn()).isEqualTo(12);
         assertThat(found.end()).isEqualTo(offset);
-        assertThat(found.tailFound()).isEqualTo(1);
-        assertThat(found.durableMissing()).isZero();
-        assertThat(found.isWhole()).isTrue();
+        assertThat(found.tailEntries()).isEqualTo(1);
+        assertThat(found.missingDurableEntries()).isZero();
+        assertThat(found.isIntact()).isTrue();
     }
 
     @Test
     void aGroupThatNamesAnOlderLsnChangesNothing() {
         group(9, 0).record(10, 0).group(10, 0).record(11, 0).group(9, 0).record(12, 0);
         assertThat(found.durableLsn()).isEqualTo(10);
-        assertThat(found.tailFound()).isEqualTo(2);
+        assertThat(found.tailEntries()).isEqualTo(2);
     }
 
     @Test
     void recordsThatFollowTheirOwnDurabilityAreDurableAtOnce() {
         group(11, 0).record(10, 0).record(11, 0);
-        assertThat(found.tailFound()).isZero();
+        assertThat(found.tailEntries()).isZero();
         assertThat(found.durableEnd()).isEqualTo(offset);
-        assertThat(found.isWhole()).isTrue();
+        assertThat(found.isIntact()).isTrue();
     }
 
     @Test
     void whatIsMissingBelowTheDurableLsnIsCorruption() {
         group(9, 0).record(10, 0).invalid(128).group(13, 0).record(14, 0);
-        assertThat(found.durableMissing()).isEqualTo(3);
+        assertThat(found.missingDurableEntries()).isEqualTo(3);
         assertThat(found.durableEnd()).isEqualTo(FIRST + 56 + 64);
-        assertThat(found.tailFound()).isEqualTo(1);
-        assertThat(found.isWhole()).isFalse();
+        assertThat(found.tailEntries()).isEqualTo(1);
+        assertThat(found.isIntact()).isFalse();
     }
 
     @Test
@@ -93,32 +93,32 @@ class ActiveSegmentRecoveryTest {
         record(10, 0);
         offset += 4096;
         group(12, 0).record(13, 0);
-        assertThat(found.durableMissing()).isEqualTo(2);
+        assertThat(found.missingDurableEntries()).isEqualTo(2);
     }
 
     @Test
     void invalidBytesAfterTheDurablePartAreALostTail() {
         group(9, 0).record(10, 0).group(10, 0).invalid(64);
-        assertThat(found.durableMissing()).isZero();
+        assertThat(found.missingDurableEntries()).isZero();
         assertThat(found.tailLost()).isTrue();
-        assertThat(found.isWhole()).isFalse();
+        assertThat(found.isIntact()).isFalse();
     }
 
     @Test
     void aGapOfLsnsInTheTailIsALostTail() {
         group(9, 0).record(10, 0).record(12, 0);
-        assertThat(found.durableMissing()).isZero();
-        assertThat(found.tailFound()).isEqualTo(2);
+        assertThat(found.missingDurableEntries()).isZero();
+        assertThat(found.tailEntries()).isEqualTo(2);
         assertThat(found.tailLost()).isTrue();
-        assertThat(found.isWhole()).isFalse();
+        assertThat(found.isIntact()).isFalse();
     }
 
     @Test
     void invalidBytesInsideTheDurablePartThatCostNoRecordAreNoLoss() {
         invalid(56).record(10, 0).record(11, 0).group(11, 0);
-        assertThat(found.durableMissing()).isZero();
+        assertThat(found.missingDurableEntries()).isZero();
         assertThat(found.tailLost()).isFalse();
-        assertThat(found.isWhole()).isTrue();
+        assertThat(found.isIntact()).isTrue();
     }
 
     @Test
@@ -133,7 +133,7 @@ class ActiveSegmentRecoveryTest {
     void aHeaderThatKnowsLessThanItsFirstLsnMeansNothingOfThisSegmentIsDurable() {
         ActiveSegmentRecovery unknown = new ActiveSegmentRecovery(10, 0, 0);
         assertThat(unknown.durableLsn()).isEqualTo(9);
-        assertThat(unknown.durableMissing()).isZero();
+        assertThat(unknown.missingDurableEntries()).isZero();
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import org.junit.jupiter.api.Test;
 
 class CompactionBoundsTest {
-    private static final CompactionBounds BOUNDS = CompactionBounds.USUAL;
+    private static final CompactionBounds BOUNDS = CompactionBounds.DEFAULT;
 
     @Test
     void theUsualPaceIsKeptWhileThereIsLittleToGiveBack() {
@@ -25,20 +25,20 @@ class CompactionBoundsTest {
 
     @Test
     void whatIsRewrittenDependsOnSpaceAndDebt() {
-        assertThat(BOUNDS.limitPercent(false, false, 1)).isEqualTo(50);
-        assertThat(BOUNDS.limitPercent(false, false, CompactionBounds.MAX_URGENCY))
+        assertThat(BOUNDS.liveThresholdPercent(false, false, 1)).isEqualTo(50);
+        assertThat(BOUNDS.liveThresholdPercent(false, false, CompactionBounds.MAX_URGENCY))
                 .isEqualTo(65);
-        assertThat(new CompactionBounds(80, 1 << 20).limitPercent(false, false, CompactionBounds.MAX_URGENCY))
+        assertThat(new CompactionBounds(80, 1 << 20).liveThresholdPercent(false, false, CompactionBounds.MAX_URGENCY))
                 .isEqualTo(80);
-        assertThat(BOUNDS.limitPercent(true, false, CompactionBounds.MAX_URGENCY))
+        assertThat(BOUNDS.liveThresholdPercent(true, false, CompactionBounds.MAX_URGENCY))
                 .isEqualTo(90);
     }
 
     @Test
     void aSmallLogIsLeftAloneWhileThereIsSpace() {
-        assertThat(BOUNDS.limitPercent(false, true, 1)).isEqualTo(5);
-        assertThat(BOUNDS.limitPercent(true, true, 1)).isEqualTo(90);
-        assertThat(BOUNDS.rest(10L << 30)).isEqualTo(192 << 20);
-        assertThat(BOUNDS.rest(1 << 30)).isEqualTo(32 << 20);
+        assertThat(BOUNDS.liveThresholdPercent(false, true, 1)).isEqualTo(5);
+        assertThat(BOUNDS.liveThresholdPercent(true, true, 1)).isEqualTo(90);
+        assertThat(BOUNDS.effectiveMinLogBytes(10L << 30)).isEqualTo(192 << 20);
+        assertThat(BOUNDS.effectiveMinLogBytes(1 << 30)).isEqualTo(32 << 20);
     }
 }

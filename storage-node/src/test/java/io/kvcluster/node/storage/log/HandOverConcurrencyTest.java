@@ -14,7 +14,7 @@ class HandOverConcurrencyTest {
     /** The log's loop, as far as the inbox knows it: turns that were asked for, and what they take. */
     private static final class Log {
         private final boolean asksFirst;
-        private final LogInbox inbox = new LogInbox(10, 1_000);
+        private final AppendQueue inbox = new AppendQueue(10, 1_000);
         private final AtomicInteger turns = new AtomicInteger();
         private int taken;
 
@@ -24,7 +24,7 @@ class HandOverConcurrencyTest {
 
         private void append() {
             inbox.offer(LogEntry.idleMark(), false);
-            if (inbox.shouldCall()) {
+            if (inbox.tryClaimWakeup()) {
                 turns.incrementAndGet();
             }
         }
@@ -36,14 +36,14 @@ class HandOverConcurrencyTest {
             }
             turns.decrementAndGet();
             if (asksFirst) {
-                inbox.called();
+                inbox.clearWakeup();
             }
             while (!inbox.isEmpty()) {
                 inbox.take();
                 taken++;
             }
             if (!asksFirst) {
-                inbox.called();
+                inbox.clearWakeup();
             }
         }
     }
@@ -93,13 +93,13 @@ class HandOverConcurrencyTest {
     @Test
     void aSegmentIsRemovedOnceAndNeverUnderAReader() {
         Lincheck.runConcurrentTest(ORDERS, () -> {
-            SegmentFile.Readers readers = new SegmentFile.Readers();
+            SegmentFile.ReferenceCount readers = new SegmentFile.ReferenceCount();
             AtomicInteger removed = new AtomicInteger();
             AtomicInteger readAfterRemoval = new AtomicInteger();
             Runnable read = () -> {
-                if (readers.enter()) {
+                if (readers.tryAcquire()) {
                     readAfterRemoval.addAndGet(removed.get());
-                    readers.leave();
+                    readers.release();
                 }
             };
             Thread one = new Thread(read);

@@ -24,9 +24,9 @@ public final class LogFiles {
     public static int largestPayload(int segmentBytes) {
         return segmentBytes
                 - SegmentHeader.BYTES
-                - GroupBuffer.HEAD_BYTES
-                - LogFormat.HEADER
+                - CommitBatchBuffer.HEADER_BYTES
+                - LogFormat.HEADER_BYTES
                 - LogFormat.ALIGN
-                - LogMark.REWRITTEN_FIXED;
+                - ControlEntryType.RELOCATED_PREFIX_BYTES;
     }
 }

@@ -35,7 +35,7 @@ class LogRecoveryTest {
     private final class Crafted {
         private final LogFormat format;
         private final DiskFile file;
-        private final GroupBuffer group = new GroupBuffer(8 << 10);
+        private final CommitBatchBuffer group = new CommitBatchBuffer(8 << 10);
         private int position = SegmentHeader.BYTES;
 
         private Crafted(int number, int previous, int previousEnd, long firstLsn, long durableLsn, int length)
@@ -52,7 +52,7 @@ class LogRecoveryTest {
         }
 
         private Crafted group(TestEntry type, long durableLsn, long... lsns) throws IOException {
-            group.begin(position);
+            group.reset(position);
             for (long lsn : lsns) {
                 byte[] payload = TestEntry.payload("key-" + lsn, 0);
                 group.add(format, type.with(1, lsn * 10, payload), lsn);
@@ -66,7 +66,7 @@ class LogRecoveryTest {
 
         /** One record of its own group. */
         private Crafted large(long durableLsn, long lsn, int bytes) throws IOException {
-            group.begin(position);
+            group.reset(position);
             byte[] payload = TestEntry.payload("key-" + lsn, bytes);
             group.add(format, TestEntry.entry(1, 0, payload), lsn);
             var all = group.finish(format, durableLsn, 60);
@@ -91,7 +91,7 @@ class LogRecoveryTest {
         return new Crafted(1, 0, 0, 1, 0, SEGMENT_BYTES);
     }
 
-    private static List<String> contents(SimulatedDisk disk, Sealed segment) throws IOException {
+    private static List<String> contents(SimulatedDisk disk, SealedSegment segment) throws IOException {
         List<String> found = new ArrayList<>();
         new SegmentContents(disk, FORMATS)
                 .scan(segment, entry -> found.add(entry.lsn() + "=" + new String(entry.key())));
@@ -99,7 +99,7 @@ class LogRecoveryTest {
     }
 
     private List<String> active(RecoveredLog log) throws IOException {
-        return contents(disk, new Sealed(log.active(), log.lastLsn(), log.position()));
+        return contents(disk, new SealedSegment(log.active(), log.lastLsn(), log.position()));
     }
 
     @Test
@@ -184,7 +184,7 @@ class LogRecoveryTest {
 
         assertThat(log.active().number()).isEqualTo(3);
         assertThat(active(log)).containsExactly("3=key-3");
-        assertThat(log.sealed()).extracting(Sealed::number).containsExactly(1);
+        assertThat(log.sealed()).extracting(SealedSegment::number).containsExactly(1);
         assertThat(disk.list(SegmentFile.DIRECTORY)).containsExactly("00000001.seg", "00000003.seg");
         assertThat(SegmentFile.readHeader(3, log.active().file()).previous()).isEqualTo(1);
         assertThat(SegmentFile.readHeader(3, log.active().file()).previousEnd()).isEqualTo(one.end());
@@ -198,7 +198,7 @@ class LogRecoveryTest {
 
         RecoveredLog log = recover();
 
-        assertThat(log.sealed()).extracting(Sealed::number).containsExactly(1, 3);
+        assertThat(log.sealed()).extracting(SealedSegment::number).containsExactly(1, 3);
         assertThat(disk.exists(SegmentFile.name(2))).isFalse();
         assertThat(active(log)).containsExactly("4=key-4");
         assertThat(log.damages()).isEmpty();
@@ -215,7 +215,7 @@ class LogRecoveryTest {
         RecoveredLog log = recover();
 
         assertThat(log.damages()).isEmpty();
-        assertThat(log.sealed()).extracting(Sealed::number).containsExactly(1, 3);
+        assertThat(log.sealed()).extracting(SealedSegment::number).containsExactly(1, 3);
         assertThat(disk.exists(SegmentFile.name(2))).isFalse();
         assertThat(active(log)).containsExactly("4=key-4");
     }
@@ -227,7 +227,7 @@ class LogRecoveryTest {
         RecoveredLog log = recover();
 
         assertThat(log.damages()).containsExactly(new Damage(1, 1, "durable records are corrupt or missing"));
-        assertThat(log.sealed()).extracting(Sealed::number).containsExactly(1);
+        assertThat(log.sealed()).extracting(SealedSegment::number).containsExactly(1);
         assertThat(active(log)).containsExactly("2=key-2");
     }
 
@@ -255,8 +255,10 @@ class LogRecoveryTest {
 
         RecoveredLog log = recover();
 
-        assertThat(log.sealed()).extracting(Sealed::number).containsExactly(1, 2, 3);
-        assertThat(log.sealed()).extracting(Sealed::lastLsn).containsExactly(Sealed.UNKNOWN, Sealed.UNKNOWN, 4L);
+        assertThat(log.sealed()).extracting(SealedSegment::number).containsExactly(1, 2, 3);
+        assertThat(log.sealed())
+                .extracting(SealedSegment::lastLsn)
+                .containsExactly(SealedSegment.UNKNOWN, SealedSegment.UNKNOWN, 4L);
         assertThat(log.sealed().get(1).segment().firstLsn()).isEqualTo(2);
         assertThat(contents(disk, log.sealed().get(1))).containsExactly("2=key-2", "3=key-3");
         assertThat(log.damages()).extracting(Damage::segment).containsExactly(2);
@@ -287,7 +289,7 @@ class LogRecoveryTest {
 
         RecoveredLog log = recover();
 
-        assertThat(log.sealed()).extracting(Sealed::lastLsn).containsExactly(Sealed.UNKNOWN);
+        assertThat(log.sealed()).extracting(SealedSegment::lastLsn).containsExactly(SealedSegment.UNKNOWN);
         assertThat(contents(disk, log.sealed().getFirst())).containsExactly("1=key-1");
         assertThat(active(log)).containsExactly("2=key-2");
         assertThat(log.hlcFloor()).isEqualTo(60);
@@ -301,7 +303,7 @@ class LogRecoveryTest {
         RecoveredLog log = recover();
 
         assertThat(log.damages())
-                .extracting(damage -> damage.segment() + " " + damage.what())
+                .extracting(damage -> damage.segment() + " " + damage.description())
                 .containsExactlyInAnyOrder("1 the segment is missing", "3 the segment is missing");
         assertThat(log.lastLsn()).isEqualTo(9);
     }
@@ -362,7 +364,7 @@ class LogRecoveryTest {
             assertThat(again.tail().lost()).isFalse();
             assertThat(again.damages()).isEmpty();
             List<String> all = new ArrayList<>();
-            for (Sealed ended : again.sealed()) {
+            for (SealedSegment ended : again.sealed()) {
                 all.addAll(contents(disk, ended));
             }
             assertThat(all).containsExactly("1=key-1", "2=key-2", "3=key-3", "4=key-4");
@@ -401,7 +403,7 @@ class LogRecoveryTest {
             }
             RecoveredLog again = recover();
             List<String> all = new ArrayList<>();
-            for (Sealed sealed : again.sealed()) {
+            for (SealedSegment sealed : again.sealed()) {
                 all.addAll(contents(disk, sealed));
             }
             all.addAll(active(again));
@@ -427,13 +429,13 @@ class LogRecoveryTest {
         RecoveredLog log = recover();
 
         assertThat(log.damages()).isEmpty();
-        assertThat(log.sealed()).extracting(Sealed::number).containsExactly(1, 4);
+        assertThat(log.sealed()).extracting(SealedSegment::number).containsExactly(1, 4);
         assertThat(log.sealed().getFirst().end()).isEqualTo(end);
         assertThat(log.sealed().getFirst().lastLsn()).isEqualTo(2);
         assertThat(disk.content(SegmentFile.name(1))).hasSize(end);
         assertThat(new SegmentContents(disk, FORMATS).scan(log.sealed().getFirst(), new SegmentSummary(9)))
                 .isEmpty();
-        disk.flip(SegmentFile.name(1), SegmentHeader.BYTES + GroupBuffer.HEAD_BYTES + 8L, 1);
+        disk.flip(SegmentFile.name(1), SegmentHeader.BYTES + CommitBatchBuffer.HEADER_BYTES + 8L, 1);
         assertThat(new SegmentContents(disk, FORMATS).scan(log.sealed().getFirst(), new SegmentSummary(9)))
                 .as("a record that is lost before a gap is found missing")
                 .contains(new Damage(1, 1, "durable records are corrupt or missing"));
@@ -457,7 +459,7 @@ class LogRecoveryTest {
         removed(new SegmentGaps.Gap(2, 9_000, 7, 3, 3, 19, 55), new SegmentGaps.Gap(5, 9_000, 25, 6, 6, 29, 55));
 
         assertThat(recover().damages())
-                .extracting(damage -> damage.segment() + " " + damage.what())
+                .extracting(damage -> damage.segment() + " " + damage.description())
                 .containsExactlyInAnyOrder("2 the segment is missing", "5 the segment is missing");
     }
 
@@ -473,7 +475,7 @@ class LogRecoveryTest {
 
         assertThat(log.damages()).isEmpty();
         assertThat(disk.list(SegmentFile.DIRECTORY)).containsExactly("00000001.seg", "00000003.seg", "00000004.seg");
-        assertThat(log.sealed()).extracting(Sealed::number).containsExactly(1, 3);
+        assertThat(log.sealed()).extracting(SealedSegment::number).containsExactly(1, 3);
     }
 
     @Test
@@ -494,7 +496,7 @@ class LogRecoveryTest {
 
         RecoveredLog log = recover();
 
-        assertThat(log.sealed().getFirst().lastLsn()).isEqualTo(Sealed.UNKNOWN);
+        assertThat(log.sealed().getFirst().lastLsn()).isEqualTo(SealedSegment.UNKNOWN);
         assertThat(log.sealed().getFirst().end()).isEqualTo(SEGMENT_BYTES);
         assertThat(log.damages()).isEmpty();
     }
@@ -514,10 +516,11 @@ class LogRecoveryTest {
 
     @Test
     void neighbouringGapsBecomeOne() throws Exception {
-        List<Sealed> segments = new ArrayList<>();
+        List<SealedSegment> segments = new ArrayList<>();
         for (int number = 1; number <= 5; number++) {
             DiskFile file = disk.create(SegmentFile.name(number), 8);
-            segments.add(new Sealed(new SegmentFile(number, number * 10, file), number * 10 + 9, 1_000 + number));
+            segments.add(
+                    new SealedSegment(new SegmentFile(number, number * 10, file), number * 10 + 9, 1_000 + number));
         }
         SegmentGaps gaps = new SegmentGaps(List.of())
                 .with(segments.get(0), segments.get(1), 5)

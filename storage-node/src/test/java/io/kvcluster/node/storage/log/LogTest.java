@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.seams.SimulatedEnvironment;
-import io.kvcluster.node.storage.log.LogEntry.Head;
+import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ class LogTest {
         /** The same, in a form that a later version brings. */
         SET_LATER(13) {
             @Override
-            public int since() {
+            public int minFormatVersion() {
                 return SegmentHeader.FORMAT + 1;
             }
         };
@@ -56,7 +56,7 @@ class LogTest {
         @Override
         public IndexedEntry index(StoredEntry entry) {
             byte[] meta = new byte[Integer.BYTES + Long.BYTES];
-            entry.from().get(entry.payloadAt(), meta);
+            entry.buffer().get(entry.payloadAt(), meta);
             return new IndexedEntry(this, 0, entry.lsn(), entry.at(), new byte[0], meta);
         }
     }
@@ -92,9 +92,9 @@ class LogTest {
         public SegmentRewrite beginRewrite() {
             return new SegmentRewrite() {
                 @Override
-                public void rewrite(List<StoredEntry> entries, Copies copies) {
+                public void rewrite(List<StoredEntry> entries, Relocation copies) {
                     for (StoredEntry entry : entries) {
-                        int counter = entry.from().getInt(entry.payloadAt());
+                        int counter = entry.buffer().getInt(entry.payloadAt());
                         IndexedEntry held = newest.get(counter);
                         if (held.at().equals(entry.at())) {
                             copies.add(
@@ -108,12 +108,12 @@ class LogTest {
                 }
 
                 @Override
-                public boolean isUndecided() {
+                public boolean hasRetentionCandidates() {
                     return false;
                 }
 
                 @Override
-                public List<Integer> survivors(List<SegmentSummary> others) {
+                public List<Integer> offsetsToRetain(List<SegmentSummary> others) {
                     return List.of();
                 }
             };
@@ -149,9 +149,9 @@ class LogTest {
                 recovered,
                 new Loop[0]);
         counters = new Counters();
-        log.serve(List.of(counters));
+        log.registerUsers(List.of(counters));
         log.loop().post(log::start);
-        for (Sealed segment : log.view().all()) {
+        for (SealedSegment segment : log.view().all()) {
             log.visit(segment, counters);
         }
     }
@@ -168,9 +168,9 @@ class LogTest {
                 .putLong(value)
                 .array();
         boolean[] durable = {false};
-        LogEntry.End end = new LogEntry.End() {
+        LogEntry.Callback end = new LogEntry.Callback() {
             @Override
-            public void durable(Head head) {
+            public void onDurable(Header head) {
                 byte[] meta = ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
                         .putInt(counter)
                         .putLong(value)
@@ -180,11 +180,11 @@ class LogTest {
             }
 
             @Override
-            public void refused(LogEntry.Refusal why) {
+            public void onRefused(LogEntry.Refusal why) {
                 throw new AssertionError(why);
             }
         };
-        assertThat(log.append(LogEntry.of(type, log.owner(), 0, 0, payload, end)))
+        assertThat(log.append(LogEntry.of(type, log.logLoopOwner(), 0, 0, payload, end)))
                 .isEmpty();
         return durable;
     }
@@ -196,7 +196,7 @@ class LogTest {
             set(CounterType.SET, value % 7 == 0 ? value : 1, value);
         }
         environment.runFor(10_000_000_000L);
-        assertThat(log.compaction().rounds()).isGreaterThan(3);
+        assertThat(log.compactionReport().rounds()).isGreaterThan(3);
 
         disk = disk.afterPowerCut();
         open();
@@ -254,6 +254,7 @@ class LogTest {
     @Test
     void aLogWithEntriesThatNobodyCallsLiveIsNotServed() throws Exception {
         open();
-        assertThatThrownBy(() -> log.serve(List.of())).hasMessageContaining("compaction would lose its entries");
+        assertThatThrownBy(() -> log.registerUsers(List.of()))
+                .hasMessageContaining("compaction would lose its entries");
     }
 }

@@ -19,16 +19,16 @@ class SegmentTest {
 
     @Test
     void aSegmentGoesOnlyWhenNoReaderHoldsIt() {
-        SegmentFile.Readers readers = new SegmentFile.Readers();
+        SegmentFile.ReferenceCount readers = new SegmentFile.ReferenceCount();
         boolean[] gone = {false};
-        assertThat(readers.enter()).isTrue();
-        assertThat(readers.enter()).isTrue();
+        assertThat(readers.tryAcquire()).isTrue();
+        assertThat(readers.tryAcquire()).isTrue();
         readers.retire(() -> gone[0] = true);
-        readers.leave();
+        readers.release();
         assertThat(gone[0]).isFalse();
-        readers.leave();
+        readers.release();
         assertThat(gone[0]).isTrue();
-        assertThat(readers.enter()).isFalse();
+        assertThat(readers.tryAcquire()).isFalse();
     }
 
     private static IndexedEntry entry(int partition, long lsn, String key) {
@@ -47,13 +47,13 @@ class SegmentTest {
         }
         int wrong = 0;
         for (int i = 0; i < 2_000; i++) {
-            assertThat(summary.mayHold(hash(i % 3, "key-" + i))).isTrue();
-            wrong += summary.mayHold(hash(i % 3, "other-" + i)) ? 1 : 0;
+            assertThat(summary.mayContain(hash(i % 3, "key-" + i))).isTrue();
+            wrong += summary.mayContain(hash(i % 3, "other-" + i)) ? 1 : 0;
         }
         assertThat(wrong).isLessThan(10);
-        assertThat(summary.first(TestEntry.KEYED, 0)).isEqualTo(100);
-        assertThat(summary.last(TestEntry.KEYED, 0)).isEqualTo(2_098);
-        assertThat(summary.first(TestEntry.KEYED, 3)).isEqualTo(Long.MAX_VALUE);
-        assertThat(summary.last(LogMark.METADATA, 0)).isZero();
+        assertThat(summary.firstLsn(TestEntry.KEYED, 0)).isEqualTo(100);
+        assertThat(summary.lastLsn(TestEntry.KEYED, 0)).isEqualTo(2_098);
+        assertThat(summary.firstLsn(TestEntry.KEYED, 3)).isEqualTo(Long.MAX_VALUE);
+        assertThat(summary.lastLsn(ControlEntryType.HLC_RESERVATION, 0)).isZero();
     }
 }

@@ -19,19 +19,19 @@ enum TestEntry implements EntryType {
     }
 
     @Override
-    public boolean chained() {
+    public boolean dependsOnEarlierEntries() {
         return this == CHAINED;
     }
 
     @Override
-    public boolean refusable() {
+    public boolean isRejectable() {
         return true;
     }
 
     @Override
     public IndexedEntry index(StoredEntry entry) {
-        byte[] key = new byte[entry.from().getShort(entry.payloadAt())];
-        entry.from().get(entry.payloadAt() + Short.BYTES, key);
+        byte[] key = new byte[entry.buffer().getShort(entry.payloadAt())];
+        entry.buffer().get(entry.payloadAt() + Short.BYTES, key);
         return new IndexedEntry(this, entry.partition(), entry.lsn(), entry.at(), key, new byte[0]);
     }
 
@@ -49,6 +49,6 @@ enum TestEntry implements EntryType {
     }
 
     LogEntry with(int partition, long hlc, byte[] payload) {
-        return LogEntry.of(this, 0, partition, hlc, payload, LogEntry.IGNORED);
+        return LogEntry.of(this, 0, partition, hlc, payload, LogEntry.NO_CALLBACK);
     }
 }

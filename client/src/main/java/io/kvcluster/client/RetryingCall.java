@@ -1,0 +1,211 @@
+package io.kvcluster.client;
+
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The retry loop of a single operation.
+ *
+ * <p>A write is retried only after an attempt that is known to have had no effect, so it is applied at most once. A
+ * read is retried after any retryable error. If other nodes are available, each read attempt gets half of the remaining
+ * time.
+ */
+final class RetryingCall<Q, R, O> {
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(10);
+    private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
+    private static final long MIN_READ_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MIN_WRITE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_ATTEMPTS = 10_000;
+    /** Redirects beyond this number use backoff, because two nodes may each name the other as the leader. */
+    private static final int MAX_IMMEDIATE_REDIRECTS = 5;
+
+    private final ClientContext engine;
+    private final MethodDescriptor<Q, R> method;
+    private final Target target;
+    private final LongFunction<Q> request;
+    private final Function<R, O> mapResponse;
+    private final Function<CallFailure, O> mapFailure;
+    private final Kind kind;
+    private final long startNanos;
+    private final long deadlineNanos;
+    /** Read on the caller's thread, because retries run on others. */
+    private final String traceparent = CallerTrace.traceparent();
+
+    private final CompletableFuture<O> outcome = new CompletableFuture<>();
+    private Set<Node> tried = Set.of();
+    private @Nullable CallFailure previousFailure;
+    private int attempts;
+    private int redirects;
+
+    enum Kind {
+        READ,
+        WRITE
+    }
+
+    /** Selects the node for each attempt. */
+    interface Target {
+        Node choose(Set<Node> tried);
+
+        /** Sends one attempt, as {@link Node#send} does. */
+        default <Q, R> void send(
+                Set<Node> tried,
+                MethodDescriptor<Q, R> method,
+                Q request,
+                long timeoutNanos,
+                String traceparent,
+                Consumer<UnaryCall.CallResult<R>> callback) {
+            choose(tried).send(method, request, timeoutNanos, traceparent, callback);
+        }
+
+        /** Returns whether a retry can go to a different node. */
+        boolean hasAlternatives();
+
+        /**
+         * Records the leader named by a redirect.
+         *
+         * @return whether the next attempt can reach the leader, directly or through a follower
+         */
+        default boolean followRedirect(String leader) {
+            return false;
+        }
+    }
+
+    /**
+     * @param request builds the request from the client's current ring epoch
+     * @param mapResponse converts a response to the outcome
+     * @param mapFailure converts the final failure to the outcome
+     */
+    RetryingCall(
+            ClientContext engine,
+            Kind kind,
+            MethodDescriptor<Q, R> method,
+            Target target,
+            Duration timeout,
+            LongFunction<Q> request,
+            Function<R, O> mapResponse,
+            Function<CallFailure, O> mapFailure) {
+        this.engine = engine;
+        this.kind = kind;
+        this.method = method;
+        this.target = target;
+        this.request = request;
+        this.mapResponse = mapResponse;
+        this.mapFailure = mapFailure;
+        this.startNanos = engine.nanoTime();
+        this.deadlineNanos = startNanos + timeout.toNanos();
+    }
+
+    /**
+     * Starts the operation; call only once. The future never completes exceptionally. Its continuations run on a
+     * network thread and must not block.
+     */
+    CompletableFuture<O> start() {
+        attempt();
+        return outcome;
+    }
+
+    private void attempt() {
+        attempts++;
+        long remainingNanos = Math.max(1, deadlineNanos - engine.nanoTime());
+        long attemptTimeoutNanos =
+                kind == Kind.READ && target.hasAlternatives() && remainingNanos / 2 > MIN_READ_TIMEOUT_NANOS
+                        ? remainingNanos / 2
+                        : remainingNanos;
+        Q message = request.apply(engine.nodes().topology().epoch());
+        target.send(tried, method, message, attemptTimeoutNanos, traceparent, this::onResult);
+    }
+
+    private void onResult(UnaryCall.CallResult<R> answer) {
+        switch (answer) {
+            case UnaryCall.CallResult.Success(R response, Node node) -> {
+                node.recordServed();
+                outcome.complete(mapResponse.apply(response));
+            }
+            case UnaryCall.CallResult.Failed(CallFailure failure, Node node) -> onFailure(failure, node);
+        }
+    }
+
+    private void onFailure(CallFailure failure, Node node) {
+        engine.discovery().onRingEpoch(failure.ringEpoch(), node);
+        if (failure.nodeSuspect()) {
+            node.markSuspect();
+            engine.discovery().requestRefresh();
+        } else {
+            node.recordServed();
+        }
+        boolean safe = kind == Kind.READ || failure.nothingApplied();
+        long backoffNanos = engine.backoffNanos(INITIAL_BACKOFF, MAX_BACKOFF, attempts);
+        boolean hasTime = deadlineNanos - engine.nanoTime() - backoffNanos > minRemainingNanos();
+        if (!failure.retryable() || !safe || !hasTime || attempts >= MAX_ATTEMPTS) {
+            CallFailure best = withLeaderHint(mostSpecificFailure(failure));
+            outcome.complete(mapFailure.apply(attempts == 1 ? best : withAttemptCount(best)));
+            return;
+        }
+        previousFailure = failure;
+        boolean canTryAnotherNode = target.hasAlternatives() && !tried.contains(node);
+        tried = triedPlus(node);
+        boolean redirected = !failure.leader().isEmpty() && target.followRedirect(failure.leader());
+        if (redirected) {
+            tried = Set.of(node); // A node that was tried earlier may have become the leader since.
+            redirects++;
+        }
+        boolean immediately = redirected ? redirects <= MAX_IMMEDIATE_REDIRECTS : canTryAnotherNode && attempts <= 2;
+        scheduleRetry(immediately ? 0 : backoffNanos, failure);
+    }
+
+    private CallFailure withLeaderHint(CallFailure failure) {
+        return failure.leader().isEmpty() || !engine.nodes().forwardsToLeader()
+                ? failure
+                : failure.withMessage(failure.message() + "; this client has no connection to the leader's address");
+    }
+
+    /** If a read timed out, prefers the error of the previous attempt, which is more specific. */
+    private CallFailure mostSpecificFailure(CallFailure last) {
+        CallFailure before = previousFailure;
+        boolean timedOut = kind == Kind.READ && last.reason().equals(ClientReason.NO_ANSWER.name());
+        return timedOut && before != null ? before : last;
+    }
+
+    /**
+     * Returns the minimum time that must remain for a retry. A write sent just before its deadline would probably have
+     * an unknown outcome, whereas an unsent write is known not to be applied.
+     */
+    private long minRemainingNanos() {
+        return kind == Kind.READ ? 0 : Math.min(MIN_WRITE_TIMEOUT_NANOS, (deadlineNanos - startNanos) / 3);
+    }
+
+    /** Schedules the next attempt. Every eighth attempt makes all nodes eligible again. */
+    private void scheduleRetry(long pauseNanos, CallFailure last) {
+        if (attempts % 8 == 0) {
+            tried = Set.of();
+        }
+        try {
+            engine.timer().schedule(this::attempt, pauseNanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException _) {
+            outcome.complete(mapFailure.apply(new CallFailure(
+                    ClientReason.CLIENT_CLOSED.name(), "the client was closed", last.nothingApplied(), false, false)));
+        }
+    }
+
+    private Set<Node> triedPlus(Node node) {
+        Set<Node> more = new HashSet<>(tried);
+        more.add(node);
+        return more;
+    }
+
+    private CallFailure withAttemptCount(CallFailure last) {
+        double seconds = (engine.nanoTime() - startNanos) / 1e9;
+        return last.withMessage(
+                String.format(Locale.ROOT, "%s (%d attempts in %.1f s)", last.message(), attempts, seconds));
+    }
+}

@@ -1,0 +1,208 @@
+package io.kvcluster.client.records;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The schema of a record, which depends on the program that wrote it. Schemas are recognized by their distinctive
+ * fields.
+ */
+enum RecordSchema {
+    /** The output of {@code kv export} and {@code kv get -o json}, and hand-written records. */
+    PLAIN("records of key and value") {
+        @Override
+        Entry entry(RecordFields members, ReadOptions options) throws IOException {
+            ByteString key = key(members);
+            Optional<Boolean> flag = base64Flag(members);
+            ReadOptions.Values values = isBase64(members, "encoding")
+                    .or(() -> flag)
+                    .map(base64 -> base64 ? ReadOptions.Values.BASE64 : ReadOptions.Values.TEXT)
+                    .orElse(options.values());
+            Optional<String> ttl = ttl(members);
+            Optional<Instant> expiresAt = expiresAt(members);
+            if (ttl.isPresent() && expiresAt.isPresent()) {
+                throw members.error("it has both \"ttl\" and \"expiresAt\", but must have at most one of them");
+            }
+            ByteString value = members.value(values);
+            List<Entry> siblings = members.has("outcome") ? List.of() : siblings(members, key);
+            if (members.has("outcome")) {
+                members.drop(RESPONSE_FIELDS);
+            }
+            return new Entry(
+                    key, value, ttl.isEmpty() ? Duration.ZERO : parseTtl(members, ttl.get()), expiresAt, siblings);
+        }
+    },
+
+    /** Values are base64. Field names are capitalized in responses of Consul's HTTP API. */
+    CONSUL("an export of Consul") {
+        @Override
+        Entry entry(RecordFields members, ReadOptions options) throws IOException {
+            boolean http = members.has("Key");
+            ByteString key = members.key(members.text(http ? "Key" : "key"), false);
+            String value = members.optionalText(http ? "Value" : "value").orElse("");
+            String flagsName = http ? "Flags" : "flags";
+            long flags = members.has(flagsName) ? members.unsigned(flagsName) : 0;
+            if (flags != 0) {
+                throw members.error("its flags are " + Long.toUnsignedString(flags)
+                        + " and would be lost. To discard them: --ignore " + flagsName);
+            }
+            members.drop(CONSUL_COUNTERS);
+            return new Entry(key, members.bytes(value, true, "the value"));
+        }
+    },
+
+    /** Keys and values are base64. An empty value is omitted. */
+    ETCD("an export of etcd") {
+        @Override
+        Entry entry(RecordFields members, ReadOptions options) throws IOException {
+            ByteString key = members.key(members.text("key"), true);
+            String value = members.optionalText("value").orElse("");
+            if (members.number("lease") != 0) {
+                throw members.error(
+                        "it has a lease, but the export does not include the remaining TTL. To store such keys without expiry: --ignore lease");
+            }
+            members.drop(ETCD_COUNTERS);
+            return new Entry(key, members.bytes(value, true, "the value"));
+        }
+    },
+
+    /** The output of {@code redis-dump}. The TTL is in seconds, or -1 for none. */
+    REDIS("a dump of Redis") {
+        @Override
+        Entry entry(RecordFields members, ReadOptions options) throws IOException {
+            ByteString key = members.key(members.text("key"), false);
+            String type = members.optionalText("type").orElse("string");
+            if (!type.equals("string") && options.values() != ReadOptions.Values.JSON) {
+                throw members.error(
+                        "it is a Redis " + type
+                                + ", but only strings are supported. Use --values json to store it as JSON text, or remove such keys from the dump");
+            }
+            long seconds = members.has("ttl") ? members.number("ttl") : -1;
+            ByteString value = members.value(options.values());
+            members.drop(REDIS_METADATA);
+            return switch (Long.signum(seconds)) {
+                case 1 -> new Entry(key, value, parseTtl(members, seconds + "s"));
+                case 0 -> new Entry(key, value, Duration.ofSeconds(1)); // less than one second remained
+                default -> new Entry(key, value);
+            };
+        }
+    };
+
+    /** The fields of {@code kv get -o json} that describe the read and are not imported. */
+    private static final Set<String> RESPONSE_FIELDS =
+            Set.of("outcome", "version", "versionString", "context", "consistency", "node", "replicas");
+
+    private static final Set<String> CONSUL_COUNTERS = Set.of("LockIndex", "CreateIndex", "ModifyIndex");
+    private static final Set<String> ETCD_COUNTERS = Set.of("create_revision", "mod_revision", "version");
+    private static final Set<String> REDIS_METADATA = Set.of("db", "size");
+    private static final Duration MAX_TTL = Duration.ofDays(3650);
+
+    private final String displayName;
+
+    RecordSchema(String displayName) {
+        this.displayName = displayName;
+    }
+
+    /** Returns the name used in messages and in the {@code form} field of JSON output. */
+    String displayName() {
+        return displayName;
+    }
+
+    /** @throws IOException if the record cannot be stored; the message names its line and key */
+    abstract Entry entry(RecordFields members, ReadOptions options) throws IOException;
+
+    static RecordSchema of(RecordFields members) {
+        if (members.has("create_revision") || members.has("mod_revision")) {
+            return ETCD;
+        }
+        if (members.has("flags") || members.has("ModifyIndex") || members.has("LockIndex")) {
+            return CONSUL;
+        }
+        return members.has("type") && (members.has("db") || members.has("size")) ? REDIS : PLAIN;
+    }
+
+    /** Reads the key in the format of {@code kv export}. */
+    static ByteString key(RecordFields members) throws IOException {
+        boolean base64 = isBase64(members, "keyEncoding").orElse(false);
+        return members.key(members.text("key"), base64);
+    }
+
+    private static Optional<Boolean> isBase64(RecordFields members, String name) throws IOException {
+        Optional<String> encoding = members.optionalText(name);
+        if (encoding.isEmpty()) {
+            return Optional.empty();
+        }
+        return switch (encoding.get()) {
+            case "text" -> Optional.of(false);
+            case "base64", "base64url" -> Optional.of(true);
+            default ->
+                throw members.error(
+                        "\"" + name + "\" is \"" + encoding.get() + "\", but must be \"text\" or \"base64\"");
+        };
+    }
+
+    /** Reads the field with which Cloudflare's bulk format marks an encoded value. */
+    private static Optional<Boolean> base64Flag(RecordFields members) throws IOException {
+        RecordFields.Field flag = members.take("base64");
+        if (flag != null && !flag.text().equals("true") && !flag.text().equals("false")) {
+            throw members.error("\"base64\" is " + RecordFields.abbreviate(flag) + ", but must be true or false");
+        }
+        return Optional.ofNullable(flag).map(given -> given.text().equals("true"));
+    }
+
+    private static Optional<Instant> expiresAt(RecordFields members) throws IOException {
+        Optional<String> text = members.optionalText("expiresAt");
+        String rule = "\"expiresAt\" is \"" + text.orElse("")
+                + "\", but must be a time such as 2030-01-31T12:00:00Z, at most ten years from now";
+        try {
+            Optional<Instant> time = text.map(Instant::parse);
+            if (time.filter(Instant.now().plus(MAX_TTL)::isBefore).isPresent()) {
+                throw members.error(rule);
+            }
+            return time;
+        } catch (DateTimeParseException _) {
+            throw members.error(rule);
+        }
+    }
+
+    private static List<Entry> siblings(RecordFields members, ByteString key) throws IOException {
+        RecordFields.Field given = members.take("siblings");
+        List<Entry> siblings = new ArrayList<>();
+        if (given != null) {
+            for (RecordFields sibling : JsonObjects.nested(members, "siblings", given)) {
+                boolean base64 = isBase64(sibling, "encoding").orElse(false);
+                ByteString value = sibling.value(base64 ? ReadOptions.Values.BASE64 : ReadOptions.Values.TEXT);
+                siblings.add(new Entry(key, value, expiresAt(sibling), List.of()));
+                sibling.rejectUnknownFields(false);
+            }
+        }
+        return siblings;
+    }
+
+    private static Optional<String> ttl(RecordFields members) throws IOException {
+        RecordFields.Field ttl = members.take("ttl");
+        if (ttl == null || ttl.kind() == RecordFields.Kind.NULL || ttl.text().equals("-1")) {
+            return Optional.empty();
+        }
+        return Optional.of(ttl.text());
+    }
+
+    private static Duration parseTtl(RecordFields members, String text) throws IOException {
+        try {
+            Duration ttl = DurationParser.parse(text);
+            if (ttl.isZero() || ttl.compareTo(MAX_TTL) > 0) {
+                throw new IllegalArgumentException("it is " + text + ", but must be between 1ms and 3650d");
+            }
+            return ttl;
+        } catch (IllegalArgumentException e) {
+            throw members.error("invalid ttl: " + e.getMessage());
+        }
+    }
+}

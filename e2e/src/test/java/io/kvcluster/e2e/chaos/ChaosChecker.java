@@ -1,0 +1,277 @@
+package io.kvcluster.e2e.chaos;
+
+import io.kvcluster.e2e.chaos.ReplicaReader.Copy;
+import io.kvcluster.e2e.chaos.Violation.Guarantee;
+import io.kvcluster.history.Action;
+import io.kvcluster.history.History;
+import io.kvcluster.history.HistoryChecker;
+import io.kvcluster.history.NoInventedValues;
+import io.kvcluster.history.Operation;
+import io.kvcluster.history.Outcome.Unknown;
+import io.kvcluster.history.Verdict;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Checks the results of a chaos run. The final contents of the replicas count as reads by one more client, so a lost write makes the history
+ * non-linearizable. The weaker levels order writes by version instead of time; there, the newest acknowledged version or a later one must survive.
+ */
+final class ChaosChecker {
+    private static final double MOST_UNKNOWN = 0.01;
+    /** A run of this length must inject each fault type {@link #OFTEN} times. A shorter run reports that check as "not checked". */
+    static final Duration LONG = Duration.ofMinutes(30);
+
+    static final int OFTEN = 5;
+    private static final int LEAST_CLIENTS = 10;
+    private static final int LEAST_KEYS = 50;
+    private static final int EXAMPLES = 5;
+
+    private final double leastRate;
+    // Each proves itself on the known-bad histories, or throws.
+    private final HistoryChecker registers = HistoryChecker.linearizable();
+    private final HistoryChecker weaker = new HistoryChecker(new NoInventedValues());
+
+    /** @param leastRate acknowledged operations a second outside faults */
+    ChaosChecker(double leastRate) {
+        this.leastRate = leastRate;
+    }
+
+    /** Empty: all is well. */
+    List<Violation> problems(ChaosRun run) {
+        List<Violation> problems = new ArrayList<>();
+        for (Population population : run.populations()) {
+            histories(run, population, problems);
+            newest(run, population, problems);
+        }
+        equal(run, problems);
+        digests(run, problems);
+        run.flaws().forEach(flaw -> problems.add(new Violation(Guarantee.RING_WHOLE, flaw)));
+        problems.addAll(run.stuck());
+        run.recovery().ifPresent(recovery -> problems.addAll(recovery.violations()));
+        run.drills().forEach(drill -> problems.addAll(drill.violations()));
+        faults(run, problems);
+        clients(run, problems);
+        load(run, problems);
+        unknown(run, problems);
+        return problems;
+    }
+
+    /** False if the run did not exercise the promise, so that the absence of violations shows nothing. */
+    static boolean isChecked(ChaosRun run, Guarantee promise) {
+        return switch (promise) {
+            case FAULTS_OFTEN -> run.length().compareTo(LONG) >= 0;
+            case SERVICE_RESTORED -> run.recovery().isPresent();
+            case SERVICE_DURING_DRILLS -> ran(run, Drill.ALL_DISKS_FULL) && ran(run, Drill.QUORUM_CHANGE);
+            case RECOVERY_REQUESTED -> ran(run, Drill.LOG_DAMAGE_ON_ALL);
+            case LINEARIZABLE,
+                    NOTHING_STALE,
+                    NOTHING_LOST,
+                    NOTHING_RESURRECTED,
+                    NOTHING_INVENTED,
+                    REPLICAS_EQUAL,
+                    RING_WHOLE,
+                    RECOVERED,
+                    CLIENTS_ENOUGH,
+                    LOAD_ENOUGH,
+                    UNKNOWN_RARE -> true;
+        };
+    }
+
+    private static boolean ran(ChaosRun run, Drill drill) {
+        return run.drills().stream().anyMatch(result -> result.drill() == drill);
+    }
+
+    // --- promises
+
+    private void histories(ChaosRun run, Population population, List<Violation> problems) {
+        History whole = withFinalReads(population, run.copies());
+        HistoryChecker judge = population.isRegister() ? registers : weaker;
+        judge.check(whole).verdicts().forEach((check, verdict) -> {
+            if (!verdict.holds()) {
+                problems.add(
+                        new Violation(promise(verdict, population), population.name() + ", " + check + ": " + verdict));
+            }
+        });
+    }
+
+    private static Guarantee promise(Verdict verdict, Population population) {
+        if (!(verdict instanceof Verdict.Violated violated)) {
+            return Guarantee.LINEARIZABLE;
+        }
+        return switch (violated.violations().getFirst().anomaly()) {
+            case VALUE_FROM_NOWHERE, READ_OF_THE_FUTURE, NOT_APPLIED_SEEN -> Guarantee.NOTHING_INVENTED;
+            case LOST_WRITE -> Guarantee.NOTHING_LOST;
+            case RESURRECTED_DELETE -> Guarantee.NOTHING_RESURRECTED;
+            case STALE_READ, NON_MONOTONIC_READ -> Guarantee.NOTHING_STALE;
+            case SPLIT_VALUE, NOT_LINEARIZABLE -> Guarantee.LINEARIZABLE;
+        };
+    }
+
+    /** Where replicas differ there is no one end; that they do is judged elsewhere. */
+    private static History withFinalReads(Population population, Map<String, List<Copy>> copies) {
+        List<Operation> all = new ArrayList<>(population.history().operations());
+        long id = all.stream().mapToLong(Operation::id).max().orElse(0);
+        long end = all.stream().mapToLong(Operation::completedNanos).max().orElse(0);
+        Set<String> keys = new HashSet<>();
+        all.forEach(operation -> keys.add(operation.key()));
+        for (String key : keys) {
+            List<Copy> held = copies.getOrDefault(key, List.of());
+            if (!held.isEmpty() && ReplicaReader.areEqual(held)) {
+                Copy copy = held.getFirst();
+                all.add(new Operation(
+                        ++id,
+                        "every disk",
+                        key,
+                        Action.get(),
+                        copy.isAbsent()
+                                ? io.kvcluster.history.Outcome.absent()
+                                : io.kvcluster.history.Outcome.found(copy.value()),
+                        end + 1,
+                        end + 2));
+            }
+        }
+        return new History(all);
+    }
+
+    /** A write is lost when no replica has it. */
+    private static void newest(ChaosRun run, Population population, List<Violation> problems) {
+        Map<String, List<Operation>> unknown = unknownWrites(population.history());
+        population.newest().forEach((key, write) -> {
+            List<Copy> answers = run.copies().getOrDefault(key, List.of()).stream()
+                    .filter(copy -> copy.problem().isEmpty())
+                    .toList();
+            boolean mayBeAbsent = write.isDelete()
+                    || unknown.getOrDefault(key, List.of()).stream()
+                            .anyMatch(operation -> operation.action() instanceof Action.Delete);
+            boolean kept = answers.stream()
+                    .anyMatch(copy -> copy.isAbsent() ? mayBeAbsent : copy.version() >= write.version());
+            if (!kept) {
+                problems.add(new Violation(
+                        write.isDelete() ? Guarantee.NOTHING_RESURRECTED : Guarantee.NOTHING_LOST,
+                        population.name() + ": " + write + " of " + key + " was acknowledged, but replicas have "
+                                + answers));
+            }
+        });
+    }
+
+    private static Map<String, List<Operation>> unknownWrites(History history) {
+        Map<String, List<Operation>> unknown = new HashMap<>();
+        for (Operation operation : history.operations()) {
+            if (operation.outcome() instanceof Unknown) {
+                unknown.computeIfAbsent(operation.key(), _ -> new ArrayList<>()).add(operation);
+            }
+        }
+        return unknown;
+    }
+
+    private static void equal(ChaosRun run, List<Violation> problems) {
+        List<Map.Entry<String, List<Copy>>> differing = run.copies().entrySet().stream()
+                .filter(entry -> !ReplicaReader.areEqual(entry.getValue()))
+                .toList();
+        if (!differing.isEmpty()) {
+            problems.add(new Violation(
+                    Guarantee.REPLICAS_EQUAL,
+                    differing.size() + " of " + run.copies().size() + " keys differ after "
+                            + run.equalAfter().toSeconds() + " s, for example "
+                            + differing.stream().limit(EXAMPLES).toList()));
+        }
+    }
+
+    private static void digests(ChaosRun run, List<Violation> problems) {
+        if (!run.digests().isEqual()) {
+            problems.add(new Violation(Guarantee.REPLICAS_EQUAL, "partition digests differ: " + run.digests()));
+        }
+    }
+
+    // --- the least that a run must show
+
+    private static void faults(ChaosRun run, List<Violation> problems) {
+        if (isChecked(run, Guarantee.FAULTS_OFTEN)) {
+            fewerThanOften(run)
+                    .forEach((kind, made) -> problems.add(new Violation(
+                            Guarantee.FAULTS_OFTEN,
+                            kind.label() + " was injected " + made + " times, expected at least " + OFTEN)));
+        }
+    }
+
+    /** The kinds that were made too seldom, with their counts. */
+    static Map<FaultKind, Long> fewerThanOften(ChaosRun run) {
+        Map<FaultKind, Long> fewer = new EnumMap<>(FaultKind.class);
+        for (FaultKind kind : run.kinds()) {
+            long made =
+                    run.faults().stream().filter(fault -> fault.kind() == kind).count();
+            if (made < OFTEN) {
+                fewer.put(kind, made);
+            }
+        }
+        return fewer;
+    }
+
+    /** Some population of registers has that many clients on so few keys that they meet. */
+    private static void clients(ChaosRun run, List<Violation> problems) {
+        boolean enough = run.populations().stream()
+                .filter(Population::isRegister)
+                .map(population -> population.history().operations())
+                .anyMatch(operations -> operations.stream()
+                                        .map(Operation::client)
+                                        .distinct()
+                                        .count()
+                                >= LEAST_CLIENTS
+                        && operations.stream().map(Operation::key).distinct().count() >= LEAST_KEYS
+                        && haveUniqueValues(operations));
+        if (!enough) {
+            problems.add(new Violation(
+                    Guarantee.CLIENTS_ENOUGH,
+                    "no population at quorum has " + LEAST_CLIENTS + " clients on " + LEAST_KEYS
+                            + " keys with unique values"));
+        }
+    }
+
+    private static boolean haveUniqueValues(List<Operation> operations) {
+        Set<String> values = new HashSet<>();
+        return operations.stream()
+                .filter(operation -> operation.action() instanceof Action.Put)
+                .allMatch(operation -> values.add(operation.key() + "=" + ((Action.Put) operation.action()).value()));
+    }
+
+    private void load(ChaosRun run, List<Violation> problems) {
+        double rate = Timeline.of(run).rateOutsideFaults();
+        if (rate < leastRate) {
+            problems.add(new Violation(
+                    Guarantee.LOAD_ENOUGH,
+                    Math.round(rate) + " operations per second were acknowledged, expected at least "
+                            + Math.round(leastRate)));
+        }
+    }
+
+    private static void unknown(ChaosRun run, List<Violation> problems) {
+        long all = 0;
+        List<Operation> unknown = new ArrayList<>();
+        for (Population population : run.populations()) {
+            all += population.history().operations().size();
+            population.history().operations().stream()
+                    .filter(operation -> operation.outcome() instanceof Unknown)
+                    .forEach(unknown::add);
+        }
+        if (unknown.size() > MOST_UNKNOWN * all) {
+            problems.add(
+                    new Violation(Guarantee.UNKNOWN_RARE, unknown.size() + " of " + all + " outcomes are unknown"));
+        }
+        List<Operation> inexcusable = unknown.stream()
+                .filter(operation ->
+                        run.faults().stream().noneMatch(fault -> fault.excuses(operation.completedNanos())))
+                .toList();
+        if (!inexcusable.isEmpty()) {
+            problems.add(new Violation(
+                    Guarantee.UNKNOWN_RARE,
+                    inexcusable.size() + " unknown outcomes are not explained by a fault, for example "
+                            + inexcusable.stream().limit(EXAMPLES).toList()));
+        }
+    }
+}

@@ -1,0 +1,435 @@
+package io.kvcluster.raft;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Appends proposals, replicates them to all members, and commits them once a quorum holds them. */
+final class Leader implements Role {
+    /** A leader steps down when a disk write takes this many election timeouts. */
+    private static final int DISK_TIMEOUTS = 4;
+
+    private final RaftState state;
+    private final Map<String, Progress> followers = new LinkedHashMap<>();
+    /** Index of the no-op entry that starts this term. */
+    private final long noOpIndex;
+
+    private final long electedAt;
+
+    private final ReadRounds reads = new ReadRounds();
+    /**
+     * The members that confirm leadership for reads: the smallest sufficient set, or all members if that set is slow.
+     */
+    private Set<String> confirmers;
+
+    private long uncommittedBytes;
+    private @Nullable String transferee;
+    private long transferStartedAt;
+    private boolean timeoutNowSent;
+    /**
+     * After a failed leadership transfer, the next attempt waits until this tick, because a transfer blocks proposals.
+     */
+    private long nextTransferAt;
+
+    Leader(RaftState state) {
+        this.state = state;
+        this.noOpIndex = state.log.lastIndex() + 1;
+        this.electedAt = state.now;
+        for (long index = state.commitIndex() + 1; index < noOpIndex; index++) {
+            uncommittedBytes += state.log.entry(index).bytes();
+        }
+        for (String member : state.members.all()) {
+            if (!member.equals(state.self)) {
+                followers.put(member, new Progress(noOpIndex, state.now));
+            }
+        }
+        this.confirmers = smallestConfirmQuorum();
+        if (state.isLossAccepted()) {
+            state.markRestored(); // its log is the group's history from now on
+        }
+        state.append(new Entry(state.term(), 0));
+    }
+
+    @Override
+    public String leader() {
+        return state.self;
+    }
+
+    @Override
+    public boolean hasLeaderContact() {
+        return true;
+    }
+
+    // --- client requests
+
+    void propose(List<Integer> sizes) {
+        if (transferee != null) {
+            state.emit(new Effect.Refused(Effect.Refused.Cause.NOT_THE_LEADER));
+        } else if (isFull()) {
+            state.emit(new Effect.Refused(Effect.Refused.Cause.OVERLOADED));
+        } else {
+            for (int bytes : sizes) {
+                state.append(new Entry(state.term(), bytes));
+                uncommittedBytes += bytes;
+            }
+        }
+    }
+
+    private boolean isFull() {
+        return uncommittedBytes >= state.config.maxUncommittedBytes()
+                || state.log.lastIndex() - state.commitIndex() >= state.config.maxUncommittedEntries();
+    }
+
+    void read(long token) {
+        if (state.keeps(Rule.READ_JOINS_THE_NEXT_ROUND)) {
+            reads.add(token);
+        } else {
+            reads.joinLatest(token);
+        }
+    }
+
+    @Override
+    public @Nullable Set<String> confirmers() {
+        boolean few = !confirmers.isEmpty() && confirmers.size() < followers.size();
+        return few && mayRead() ? confirmers : null;
+    }
+
+    @Override
+    public boolean isFollowedBy(String peer, long life) {
+        return progress(peer).generation() == life;
+    }
+
+    void queryAllMembers() {
+        confirmers = followers.keySet();
+    }
+
+    boolean mayRead() {
+        return state.commitIndex() >= noOpIndex || !state.keeps(Rule.READ_AFTER_THE_FIRST_ENTRY);
+    }
+
+    /** Starts a leadership transfer. Proposals are refused until it succeeds or an election timeout passes. */
+    void transferTo(String peer) {
+        // Without enough voters the election could not finish, and this leader would be gone too.
+        boolean electable = state.members.canElect(member -> member.equals(state.self)
+                || progress(member).respondedWithin(state.config.electionTimeoutTicks(), state.now));
+        if (electable && followers.containsKey(peer) && state.members.isVoter(peer)) {
+            transferee = peer;
+            transferStartedAt = state.now;
+            timeoutNowSent = false;
+        }
+    }
+
+    // --- timers and connections
+
+    @Override
+    public Role tick() {
+        int timeout = state.config.electionTimeoutTicks();
+        boolean hasQuorum = state.isConfirmQuorum(
+                member -> member.equals(state.self) || progress(member).respondedWithin(timeout, state.now));
+        if (!hasQuorum || (state.disk.isStalled(state.now, DISK_TIMEOUTS * timeout) && isReplaceable())) {
+            return new Follower(state, null);
+        }
+        followers.values().forEach(progress -> progress.retry(timeout, state.now));
+        if (reads.isLate(state.now)) {
+            confirmers = followers.keySet();
+        } else if (!areConfirmersResponding()) {
+            confirmers = smallestConfirmQuorum();
+        }
+        if (transferee != null && state.now - transferStartedAt > timeout) {
+            transferee = null;
+            nextTransferAt = state.now + state.config.preferredLeaderDelayTicks();
+        }
+        if (transferee == null) {
+            maybeTransferLeadership();
+        }
+        return this;
+    }
+
+    /** Stepping down helps only if the other members can elect a leader and commit without this one. */
+    private boolean isReplaceable() {
+        Predicate<String> other = member -> !member.equals(state.self)
+                && progress(member).respondedWithin(state.config.electionTimeoutTicks(), state.now);
+        return state.members.canElect(other) && state.members.canCommit(other);
+    }
+
+    /** A follower that declined entries for lack of space may accept them now. */
+    void resendUnanswered() {
+        followers.values().forEach(Progress::linkLost);
+    }
+
+    /**
+     * Transfers leadership in three cases: this replica is leaving the group; its disk is full and the others can
+     * accept writes; or the partition's first replica has been back for a while. The last case balances leaders across
+     * nodes and lets clients find them directly. The delay is shorter if the first replica only missed the first
+     * election under a ring.
+     */
+    private void maybeTransferLeadership() {
+        List<String> next = state.members.sets().getLast().voters();
+        boolean leaving = !next.contains(state.self);
+        boolean full = state.fullDisks.contains(state.self);
+        boolean yields = full && state.members.canCommit(member -> !state.fullDisks.contains(member));
+        if (state.now < nextTransferAt || !(leaving || yields || state.now - electedAt >= preferredLeaderDelay())) {
+            return;
+        }
+        next.stream()
+                .limit(leaving || yields ? next.size() : 1)
+                .filter(voter -> leaving || (full && !yields) || !state.fullDisks.contains(voter))
+                .filter(voter -> !voter.equals(state.self)
+                        && progress(voter).isComplete()
+                        && progress(voter).respondedWithin(1, state.now)
+                        && progress(voter).matchIndex() >= state.commitIndex())
+                .findFirst()
+                .ifPresent(this::transferTo);
+    }
+
+    private int preferredLeaderDelay() {
+        return state.term().election() == 1
+                ? state.config.electionTimeoutTicks()
+                : state.config.preferredLeaderDelayTicks();
+    }
+
+    /** The confirmers are kept while they respond, because choosing them costs more than the rest of a tick. */
+    private boolean areConfirmersResponding() {
+        int timeout = 2 * state.config.heartbeatTicks();
+        return confirmers.size() < followers.size()
+                && confirmers.stream().allMatch(member -> progress(member).respondedWithin(timeout, state.now));
+    }
+
+    /** Prefers the members that responded last, then ring order, which differs by partition and so spreads the load. */
+    private Set<String> smallestConfirmQuorum() {
+        List<String> candidates = new ArrayList<>(state.members.all());
+        candidates.remove(state.self);
+        candidates.sort(Comparator.comparingLong(member -> -progress(member).lastResponseAt()));
+        Set<String> chosen = new HashSet<>();
+        for (String member : candidates) {
+            if (state.isConfirmQuorum(each -> each.equals(state.self) || chosen.contains(each))) {
+                break;
+            }
+            chosen.add(member);
+        }
+        return chosen;
+    }
+
+    /** Entries are retained for members that responded within the election timeout. */
+    @Override
+    public long minResponsiveMatchIndex() {
+        return followers.values().stream()
+                .filter(progress -> progress.respondedWithin(state.config.electionTimeoutTicks(), state.now))
+                .mapToLong(Progress::matchIndex)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    @Override
+    public long minMatchIndex() {
+        long everywhere = state.disk.durable();
+        for (Progress progress : followers.values()) {
+            everywhere = Math.min(everywhere, progress.matchIndex());
+        }
+        return everywhere;
+    }
+
+    @Override
+    public long lag() {
+        long last = state.log.lastIndex();
+        return last
+                - followers.values().stream()
+                        .mapToLong(Progress::matchIndex)
+                        .min()
+                        .orElse(last);
+    }
+
+    @Override
+    public void linkLost(String peer) {
+        Progress progress = followers.get(peer);
+        if (progress != null) {
+            progress.linkLost();
+            confirmers = followers.keySet();
+        }
+    }
+
+    // --- responses
+
+    @Override
+    public Role receive(String from, Message message) {
+        switch (message) {
+            case Message.Appended appended -> {
+                if (recordResponse(from, appended.replica(), appended.round())) {
+                    progress(from).appended(appended.match());
+                }
+            }
+            case Message.Rejected rejected -> {
+                if (recordResponse(from, rejected.replica(), rejected.round())) {
+                    backtrack(progress(from), rejected);
+                }
+            }
+            case Message.Vote vote -> Follower.sendVoteResponse(state, from, vote, false);
+            case Message.Append _, Message.ConfirmLeader _, Message.StateTransfer _ ->
+                throw new IllegalStateException("two leaders, " + from + " and " + state);
+            case Message.PreVote _,
+                    Message.PreVoteResponse _,
+                    Message.VoteResponse _,
+                    Message.TimeoutNow _,
+                    Message.StaleTerm _ -> {}
+        }
+        return this;
+    }
+
+    private boolean recordResponse(String from, Message.ReplicaState replica, long round) {
+        return progress(from).recordResponse(replica, round, state.log.lastIndex(), state.now);
+    }
+
+    private Progress progress(String member) {
+        Progress progress = followers.get(member);
+        if (progress == null) {
+            throw new IllegalStateException(member + " is not a member of the group of " + state);
+        }
+        return progress;
+    }
+
+    /** Moves the next index back by a whole term after a rejected append (section 5.3 of the paper). */
+    private void backtrack(Progress progress, Message.Rejected rejected) {
+        if (rejected.previousIndex() < progress.matchIndex() || !progress.awaits(rejected.previousIndex())) {
+            return; // stale rejection
+        }
+        LogPosition conflict = rejected.conflict();
+        long before = rejected.last();
+        if (!conflict.equals(LogPosition.START)) {
+            LogPosition mine = state.log.lastUpTo(conflict.term());
+            before = mine.term().equals(conflict.term()) ? mine.index() : Math.min(mine.index(), conflict.index() - 1);
+        }
+        progress.probeFrom(Math.min(before, rejected.previousIndex() - 1) + 1);
+    }
+
+    // --- end of a step
+
+    @Override
+    public void finishStep() {
+        maybeCommit();
+        if (mayRead()) {
+            reads.begin(state.commitIndex(), state.now);
+        }
+        followers.forEach(this::replicateTo);
+        reads.releaseConfirmed(this::isConfirmed, state);
+        maybeSendTimeoutNow();
+    }
+
+    /** The new commit index is always the match index of some member, so only those are tested. */
+    private void maybeCommit() {
+        long committed = state.commitIndex();
+        if (isCommitted(ownMatchIndex())) {
+            committed = Math.max(committed, ownMatchIndex());
+        }
+        for (Progress progress : followers.values()) {
+            if (progress.matchIndex() > committed && isCommitted(progress.matchIndex())) {
+                committed = progress.matchIndex();
+            }
+        }
+        for (long index = state.commitIndex() + 1; index <= committed; index++) {
+            uncommittedBytes -= state.log.entry(index).bytes();
+        }
+        state.advanceCommit(committed);
+    }
+
+    private boolean isCommitted(long index) {
+        return index > state.commitIndex()
+                && (index >= noOpIndex || !state.keeps(Rule.ONLY_THE_OWN_TERM_COMMITS))
+                && state.isCommitQuorum(member -> holds(member, index));
+    }
+
+    private long ownMatchIndex() {
+        return state.keeps(Rule.OWN_COPY_COUNTS_WHEN_DURABLE) ? state.disk.durable() : state.log.lastIndex();
+    }
+
+    private boolean holds(String member, long index) {
+        return (member.equals(state.self) ? ownMatchIndex() : progress(member).matchIndex()) >= index;
+    }
+
+    private boolean isConfirmed(long round) {
+        return !state.keeps(Rule.READS_ARE_CONFIRMED)
+                || state.isConfirmQuorum(
+                        member -> member.equals(state.self) || progress(member).confirmedRound() >= round);
+    }
+
+    private void replicateTo(String member, Progress progress) {
+        while (progress.nextIndex() <= state.log.lastIndex() && progress.canSend(state.config)) {
+            if (progress.nextIndex() <= state.log.start().index()) {
+                requestStateTransfer(member, progress);
+                break;
+            }
+            sendAppend(member, progress, state.log.entriesFrom(progress.nextIndex(), state.config.maxAppendBytes()));
+        }
+        if (isHeartbeatDue(progress)) {
+            if (progress.nextIndex() <= state.log.start().index()) {
+                requestStateTransfer(member, progress);
+            } else {
+                sendAppend(member, progress, List.of());
+            }
+        } else if (progress.sentRound() < reads.latest() && confirmers.contains(member)) {
+            progress.recordConfirmSent(reads.latest());
+            state.send(member, new Message.ConfirmLeader(state.term(), reads.latest(), minMatchIndex()));
+        }
+    }
+
+    private boolean isHeartbeatDue(Progress progress) {
+        return progress.isHeartbeatDue(state.commitIndex(), state.config.heartbeatTicks(), state.now);
+    }
+
+    private void sendAppend(String member, Progress progress, List<Entry> entries) {
+        long before = progress.nextIndex() - 1;
+        Term term = before == state.log.start().index()
+                ? state.log.start().term()
+                : state.log.entry(before).term();
+        Message.Append append = new Message.Append(
+                state.term(),
+                new LogPosition(before, term),
+                entries,
+                state.commitIndex(),
+                reads.latest(),
+                minMatchIndex(),
+                progress.restoredGeneration());
+        int bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.bytes();
+        }
+        progress.sent(append, bytes, state.now);
+        state.send(member, append);
+    }
+
+    /** Requests a state transfer, and repeats the request with each heartbeat until it completes. */
+    private void requestStateTransfer(String member, Progress progress) {
+        LogPosition place = progress.transferTarget();
+        if (place == null || place.index() < state.log.start().index()) {
+            long commit = state.commitIndex();
+            place = commit == state.log.start().index()
+                    ? state.log.start()
+                    : new LogPosition(commit, state.log.entry(commit).term());
+            progress.startStateTransfer(place);
+        } else if (!isHeartbeatDue(progress)) {
+            return;
+        }
+        progress.recordSent(state.commitIndex(), reads.latest(), state.now);
+        state.send(member, new Message.StateTransfer(state.term(), place, reads.latest()));
+    }
+
+    private void maybeSendTimeoutNow() {
+        if (transferee != null && !timeoutNowSent && progress(transferee).matchIndex() == state.log.lastIndex()) {
+            timeoutNowSent = true;
+            state.send(transferee, new Message.TimeoutNow(state.term()));
+        }
+    }
+
+    @Override
+    public void onExit() {
+        List<Long> lost = reads.all();
+        if (!lost.isEmpty()) {
+            state.emit(new Effect.ReadsFailed(lost));
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.kvcluster.node;
+
+import io.kvcluster.node.admin.RepairService;
+import io.kvcluster.node.consensus.RaftGroups;
+import io.kvcluster.node.peer.PeerReport;
+import io.kvcluster.node.peer.clock.ClockReport;
+import io.kvcluster.node.rpc.grpc.GrpcApiServer;
+import io.kvcluster.node.rpc.http.HttpServer;
+import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.storage.StorageReport;
+import io.kvcluster.node.storage.hints.HintLog;
+import io.kvcluster.node.storage.log.CompactionReport;
+import io.kvcluster.node.storage.log.LogReport;
+import io.kvcluster.node.telemetry.NodeGauges;
+import io.kvcluster.node.telemetry.OperationTelemetry;
+import io.kvcluster.proto.repair.RepairStatus;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads the gauge values for a metrics scrape from the snapshots that components publish. Thread-safe. */
+record ComponentGauges(
+        NodeCore core,
+        NodeHealth health,
+        RepairService repairs,
+        OperationTelemetry operations,
+        GrpcApiServer clients,
+        HttpServer http,
+        Clock wallClock)
+        implements NodeGauges {
+    private StorageReport storage() {
+        return core.store().report();
+    }
+
+    @Override
+    public boolean ready() {
+        return health.current().ready();
+    }
+
+    @Override
+    public long ringEpoch() {
+        Ring ring = core.keeper().current();
+        return ring == null ? 0 : ring.epoch();
+    }
+
+    @Override
+    public int underReplicatedPartitions() {
+        Ring ring = core.keeper().current();
+        if (ring == null) {
+            return 0;
+        }
+        int count = 0;
+        for (int partition : ring.partitionsOf(core.store().identity().storeIdText())) {
+            if (!ring.replicas(partition).stream().allMatch(this::isUp)) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private boolean isUp(Member member) {
+        return core.peers().isUp(member.getStoreId());
+    }
+
+    @Override
+    public Map<String, Integer> queueDepthByLoop() {
+        Map<String, Integer> depths = new LinkedHashMap<>();
+        List<Loop> loops = core.loops();
+        for (int i = 0; i < loops.size(); i++) {
+            depths.put("core-" + i, loops.get(i).depth());
+        }
+        return depths;
+    }
+
+    @Override
+    public Map<String, Integer> requestsByProtocol() {
+        return Map.of("grpc", clients.inFlightRequests(), "http", http.inFlightRequests());
+    }
+
+    @Override
+    public Map<String, Long> overloadRejections() {
+        return Map.of(
+                "grpc", clients.overloadRejections(),
+                "http", http.overloadRejections(),
+                "loop", operations.overloads(),
+                "peer", core.peers().counters().requestsNotSent.sum());
+    }
+
+    @Override
+    public long indexRebuilds() {
+        return storage().indexRebuilds();
+    }
+
+    @Override
+    public DiskSpace disk() {
+        LogReport log = storage().log();
+        return new DiskSpace(log.diskFreeBytes(), log.diskTotalBytes(), log.diskFull());
+    }
+
+    @Override
+    public ClockState clock() {
+        ClockReport clock = core.peers().clockReport();
+        return new ClockState(
+                clock.skewed(),
+                clock.offsetMillis(),
+                core.peers().counters().framesSkewed.sum());
+    }
+
+    @Override
+    public LogSpace logSpace() {
+        StorageReport storage = storage();
+        CompactionReport compaction = storage.compaction();
+        return new LogSpace(
+                storage.log().segments(),
+                storage.log().logBytes(),
+                compaction.liveRatio(),
+                compaction.rewrittenBytes(),
+                compaction.freedBytes());
+    }
+
+    @Override
+    public HintSpace hints() {
+        HintLog.Report hints = storage().hints();
+        return new HintSpace(hints.hints(), hints.bytes());
+    }
+
+    @Override
+    public long corruptRecords() {
+        return storage().corruptReads();
+    }
+
+    @Override
+    public long unreadableMessages() {
+        return core.peers().counters().messagesMalformed.sum();
+    }
+
+    @Override
+    public RepairState repair() {
+        RepairStatus repair = repairs.status();
+        return new RepairState(
+                ageSeconds(repair.getOldestHintEpochMillis()),
+                repair.getDirtyPairs(),
+                repair.getSuspectPartitions(),
+                repair.getDamagedRecords(),
+                ageSeconds(repair.getRepairedUpToEpochMillis()),
+                repair.getScrub().getPartitionsLeft(),
+                repair.getTombstones());
+    }
+
+    @Override
+    public GroupState groups() {
+        RaftGroups.Report groups = core.groups().report();
+        RaftGroups.Health health = core.groups().health();
+        return new GroupState(
+                groups.led(),
+                groups.leaderless(),
+                groups.lag(),
+                groups.electionsWon(),
+                groups.keysPromoted(),
+                groups.stateTransfers(),
+                health.incomplete().size(),
+                health.stalled().size(),
+                core.groups().memoryBytes(),
+                core.groups().memoryLimitBytes());
+    }
+
+    /** @param millis epoch milliseconds, or 0 for never, which yields an age of 0 */
+    private long ageSeconds(long millis) {
+        return millis == 0 ? 0 : Math.max(0, wallClock.wallMillis() - millis) / 1_000;
+    }
+
+    @Override
+    public int peers() {
+        return core.peers().reports().size();
+    }
+
+    @Override
+    public int peersUp() {
+        return (int) core.peers().reports().stream().filter(PeerReport::up).count();
+    }
+}

@@ -1,0 +1,262 @@
+package io.kvcluster.node.consensus;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.peer.MalformedMessageException;
+import io.kvcluster.node.peer.PeerFailure;
+import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.peer.PeerValueDecoder;
+import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.RecordView;
+import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.node.version.KeyOwnership;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.proto.peer.FenceRequest;
+import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.raft.Term;
+import io.kvcluster.ring.QuorumNeeds;
+import io.kvcluster.ring.Ring;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Promotes a key from leaderless quorums to the Raft group. The leader fences enough replicas to intersect every
+ * quorum. Each fenced replica returns its record and refuses further quorum writes, so the merged responses contain
+ * every acknowledged write. Confined to the partition's loop.
+ */
+final class KeyPromotion {
+    private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final RaftContext context;
+    private final RaftReplica replica;
+    private final Ring ring;
+    private final int partition;
+    private final boolean localOnly;
+    private final Key key;
+    private final Term term;
+    private final Listener listener;
+    private final Set<String> fenced = new HashSet<>();
+    /** Whether the local record is part of the merge. */
+    private boolean localRead;
+
+    private KeyRecord merged = KeyRecord.EMPTY;
+    private boolean finished;
+    private long reservedBytes;
+
+    interface Listener {
+        /** An operation still waits for the key. */
+        boolean isWanted();
+
+        /**
+         * Only the group can write the key from now on.
+         *
+         * @param merged includes every acknowledged quorum write
+         */
+        void fenced(KeyRecord merged);
+
+        /**
+         * The promotion was abandoned, because the leader or the ring changed or the key is already promoted. Waiting
+         * operations must retry.
+         */
+        void outdated();
+    }
+
+    /**
+     * @param localOnly the local replica has every acknowledged quorum write and no more are accepted, so no other
+     *     replica is queried
+     */
+    KeyPromotion(
+            RaftContext context,
+            RaftReplica replica,
+            Ring ring,
+            int partition,
+            boolean localOnly,
+            Key key,
+            Listener listener) {
+        this.context = context;
+        this.replica = replica;
+        this.ring = ring;
+        this.partition = partition;
+        this.localOnly = localOnly;
+        this.key = key;
+        this.term = replica.term();
+        this.listener = listener;
+    }
+
+    /**
+     * Whether these replicas are enough to finish. A fence blocks the key at the quorum levels, so no replica is fenced
+     * otherwise.
+     */
+    boolean canFinishWith(Predicate<String> available) {
+        return isEnough(available);
+    }
+
+    /** @param bytes memory to reserve for the replicas' records */
+    void start(long bytes) {
+        reservedBytes = bytes;
+        context.memory().charge(bytes, 0);
+        replica.stateMachine().beginPromotion(key, this);
+        ring.holders(partition).stream().filter(this::needsFence).forEach(this::requestFence);
+    }
+
+    private boolean needsFence(Member member) {
+        boolean counts = context.keeps(GroupRule.FENCE_BOTH_SETS)
+                || ring.replicas(partition).contains(member);
+        return member.getStoreId().equals(context.storeId()) || (counts && !localOnly);
+    }
+
+    private void requestFence(Member member) {
+        if (!isCurrent()) {
+            return;
+        }
+        String storeId = member.getStoreId();
+        if (storeId.equals(context.storeId())) {
+            replica.stateMachine().fence(key, ring.epoch(), new ReadListener() {
+                @Override
+                public void onRecord(RecordView held) {
+                    onResponse(member, encoded(held), true);
+                }
+
+                @Override
+                public void refused(Refusal why) {
+                    if (why == Refusal.DISK_FULL) {
+                        readWithoutFence(member);
+                    }
+                    retryLater(member);
+                }
+            });
+            return;
+        }
+        PeerMessage.Builder message = PeerMessage.newBuilder()
+                .setEpoch(ring.epoch())
+                .setPartition(partition)
+                .setFenceRequest(FenceRequest.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(key.bytes())));
+        context.peers()
+                .sendRequest(
+                        storeId,
+                        message,
+                        context.loop(),
+                        context.clock().nanos() + REQUEST_TIMEOUT_NANOS,
+                        new PeerResponseListener() {
+                            @Override
+                            public void onResponse(PeerMessage answer) {
+                                KeyPromotion.this.onResponse(
+                                        member,
+                                        PeerValueDecoder.bytes(
+                                                answer.getFenceAnswer().getRecord()),
+                                        true);
+                            }
+
+                            @Override
+                            public void onFailure(PeerFailure why) {
+                                retryLater(member);
+                            }
+                        });
+    }
+
+    /**
+     * The local disk has no space for a fence. The other replicas' fences may suffice, so only read the local record.
+     */
+    private void readWithoutFence(Member member) {
+        replica.stateMachine().read(key, new ReadListener() {
+            @Override
+            public void onRecord(RecordView held) {
+                onResponse(member, encoded(held), false);
+            }
+
+            @Override
+            public void refused(Refusal why) {}
+        });
+    }
+
+    private static byte[] encoded(RecordView held) {
+        byte[] encoded = held.encoded();
+        return encoded == null ? new byte[0] : encoded;
+    }
+
+    private void retryLater(Member member) {
+        context.loop().schedule(RETRY_NANOS, () -> requestFence(member));
+    }
+
+    private void onResponse(Member member, byte[] encoded, boolean isFenced) {
+        if (!isCurrent()) {
+            return; // also covers a closed group, which runs no more tasks
+        }
+        replica.run(() -> {
+            if (!isCurrent()) {
+                return;
+            }
+            KeyRecord record;
+            try {
+                record = encoded.length == 0 ? KeyRecord.EMPTY : PeerValueDecoder.record(encoded);
+            } catch (MalformedMessageException bad) {
+                context.peers().reportMalformed(member.getStoreId(), bad);
+                retryLater(member);
+                return;
+            }
+            if (record.ownership() != KeyOwnership.LEADERLESS && record.ownership() != KeyOwnership.FENCED) {
+                finish(listener::outdated); // the group already owned the key, but that entry is not stored here yet
+                return;
+            }
+            merged = ConflictPolicy.LAST_WRITER_WINS
+                    .merge(merged, record.withOwnership(KeyOwnership.LEADERLESS))
+                    .record();
+            localRead |= member.getStoreId().equals(context.storeId());
+            if (isFenced) {
+                fenced.add(member.getStoreId());
+            }
+            if (localRead && isEnough(fenced::contains)) {
+                finish(() -> listener.fenced(merged));
+            }
+        });
+    }
+
+    private void finish(Runnable then) {
+        finished = true;
+        context.memory().charge(-reservedBytes, 0);
+        then.run();
+        replica.stateMachine().endPromotion(key, this);
+    }
+
+    private boolean isCurrent() {
+        boolean sameTerm = replica.term().equals(term) || !context.keeps(GroupRule.TAKE_OVER_IN_ONE_TERM);
+        if (!finished && !(replica.isLeader() && sameTerm && listener.isWanted())) {
+            finish(listener::outdated);
+        }
+        return !finished;
+    }
+
+    private boolean isEnough(Predicate<String> chosen) {
+        return localOnly
+                || (isEnough(chosen, ring.replicas(partition), ring.read(partition), ring.write(partition))
+                        && (!context.keeps(GroupRule.FENCE_BOTH_SETS)
+                                || isEnough(
+                                        chosen,
+                                        ring.target(partition),
+                                        ring.targetRead(partition),
+                                        ring.targetWrite(partition))));
+    }
+
+    /**
+     * Whether the chosen replicas intersect every majority and, if the quorums of level eventual overlap, each of its
+     * read and write quorums. Replicas whose disks are lost lower the requirement to all remaining replicas.
+     */
+    private boolean isEnough(Predicate<String> chosen, List<Member> replicas, int read, int write) {
+        int needed = Math.max(
+                replicas.size() / 2 + 1,
+                QuorumNeeds.of(replicas.size(), read, write).barrier());
+        if (!context.keeps(GroupRule.FENCE_EACH_QUORUM)) {
+            needed--;
+        }
+        List<Member> left =
+                replicas.stream().filter(member -> !member.getDiskGone()).toList();
+        return left.stream().filter(member -> chosen.test(member.getStoreId())).count()
+                >= Math.min(needed, left.size());
+    }
+}

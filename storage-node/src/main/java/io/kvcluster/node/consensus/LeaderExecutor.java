@@ -1,0 +1,533 @@
+package io.kvcluster.node.consensus;
+
+import io.kvcluster.node.command.Expiry;
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.command.RequestContext.Condition;
+import io.kvcluster.node.coordinator.GroupLeaders.Callback;
+import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
+import io.kvcluster.node.coordinator.GroupLeaders.Write;
+import io.kvcluster.node.replica.ReadListener;
+import io.kvcluster.node.replica.RecordView;
+import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.node.version.Hlc;
+import io.kvcluster.node.version.KeyOwnership;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.MalformedRecordException;
+import io.kvcluster.node.version.RecordCodec;
+import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.node.version.SiblingMeta;
+import io.kvcluster.proto.ring.MovePhase;
+import io.kvcluster.raft.Effect;
+import io.kvcluster.ring.Ring;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves reads and writes on the leader of a partition's group. Conditions are evaluated against the whole log,
+ * including uncommitted entries, but no response is sent before the entries that it depends on are committed. Confined
+ * to the partition's loop.
+ */
+final class LeaderExecutor {
+    private static final long RETRY_NANOS = 20_000_000;
+    private static final RecordMeta ABSENT = KeyRecord.EMPTY.meta();
+    private static final Proposal IGNORE_OUTCOME = new Proposal() {};
+
+    private final RaftContext context;
+    private final RaftReplica replica;
+    private final int partition;
+    private final Supplier<Ring> rings;
+    private final Supplier<ConflictPolicy> policies;
+    /** The operations that wait for each key promotion in progress. */
+    private final Map<Key, List<Waiter>> promotions = new HashMap<>();
+
+    private record Waiter(Callback callback, Runnable retry) {}
+
+    LeaderExecutor(
+            RaftContext context,
+            RaftReplica replica,
+            int partition,
+            Supplier<Ring> rings,
+            Supplier<ConflictPolicy> policies) {
+        this.context = context;
+        this.replica = replica;
+        this.partition = partition;
+        this.rings = rings;
+        this.policies = policies;
+    }
+
+    // --- writes
+
+    void write(Write write, Callback callback) {
+        replica.run(() -> tryWrite(write, callback));
+    }
+
+    private void tryWrite(Write write, Callback callback) {
+        if (!mayServe(callback) || isRefused(callback, replica.writeObstacle(write.value() != null))) {
+            return;
+        }
+        RecordMeta current = requireOwned(write.key(), callback, () -> tryWrite(write, callback));
+        if (current == null) {
+            return;
+        }
+        Condition condition = write.condition();
+        if (condition != null && !condition.holds(version(current))) {
+            confirmMismatch(write, condition, callback);
+            return;
+        }
+        Optional<KeyRecord> record = replica.stateMachine().buildRecord(current, write.value(), write.expiry());
+        if (record.isEmpty()) {
+            whenTimestampReserved(current, () -> write(write, callback));
+            return;
+        }
+        if (context.keeps(GroupRule.ANSWER_WHAT_IS_COMMITTED)) {
+            propose(write.key(), record.get(), callback, () -> callback.written(record.get()));
+        } else {
+            propose(write.key(), record.get(), callback, () -> {});
+            callback.written(record.get());
+        }
+    }
+
+    /** Returns false if the operation has timed out or was refused by this call. */
+    private boolean mayServe(Callback callback) {
+        if (callback.isAbandoned()) {
+            return false;
+        }
+        if (!replica.isLeader()) {
+            return !isRefused(callback, LeaderRefusal.NOT_THE_LEADER);
+        }
+        return !isRefused(callback, replica.isRecovering() ? LeaderRefusal.CANNOT_SAY : null);
+    }
+
+    private static boolean isRefused(Callback callback, @Nullable LeaderRefusal obstacle) {
+        if (obstacle != null) {
+            callback.refused(obstacle);
+        }
+        return obstacle != null;
+    }
+
+    private static LeaderRefusal toRefusal(Effect.Refused.Cause why) {
+        return why == Effect.Refused.Cause.OVERLOADED ? LeaderRefusal.OVERLOADED : LeaderRefusal.NOT_THE_LEADER;
+    }
+
+    private void propose(Key key, KeyRecord record, Callback callback, Runnable committed) {
+        callback.proposed();
+        Effect.Refused.Cause why = replica.propose(key, record, new Proposal() {
+            @Override
+            public boolean isAbandoned() {
+                return callback.isAbandoned();
+            }
+
+            @Override
+            public void committed() {
+                committed.run();
+            }
+
+            @Override
+            public void lost() {
+                callback.refused(LeaderRefusal.NOT_THE_LEADER);
+            }
+
+            @Override
+            public void unknown() {
+                callback.unknown();
+            }
+        });
+        if (why != null) {
+            callback.refused(toRefusal(why));
+        }
+    }
+
+    /**
+     * The condition failed against an entry that may never commit. Either report the committed version after a
+     * leadership check, or evaluate the write again.
+     */
+    private void confirmMismatch(Write write, Condition condition, Callback callback) {
+        if (!context.keeps(GroupRule.CONFIRM_A_MISMATCH)) {
+            RecordMeta current = requireOwned(write.key(), callback, () -> tryWrite(write, callback));
+            if (current != null) {
+                callback.mismatch(version(current));
+            }
+            return;
+        }
+        afterReadIndex(
+                callback,
+                () -> whenPromotionCommitted(write.key(), callback, () -> tryWrite(write, callback), () -> {
+                    RaftEntry entry = replica.newestCommitted(write.key());
+                    KeyRecord committed = entry == null ? null : entry.record;
+                    RecordView held = committed == null
+                            ? replica.stateMachine().lookup(write.key())
+                            : new RecordView(committed.meta(), null);
+                    if (held == null) {
+                        callback.refused(LeaderRefusal.CANNOT_SAY);
+                        return;
+                    }
+                    RecordMeta meta = held.meta();
+                    long version = meta == null ? 0 : version(meta);
+                    if (condition.holds(version)) {
+                        // an uncommitted entry caused the mismatch
+                        afterLatest(write.key(), callback, () -> tryWrite(write, callback));
+                    } else if (meta != null && isExpired(meta)) {
+                        deleteExpired(write.key(), meta, callback, () -> tryWrite(write, callback));
+                    } else {
+                        callback.mismatch(version);
+                    }
+                }));
+    }
+
+    /** Runs the task once the key's latest entry is committed or replaced. */
+    private void afterLatest(Key key, Callback callback, Runnable then) {
+        RaftEntry latest = replica.newest(key);
+        replica.whenCommitted(latest == null ? 0 : latest.index, callback::isAbandoned, () -> replica.run(then));
+    }
+
+    private void whenTimestampReserved(RecordMeta current, Runnable then) {
+        replica.stateMachine()
+                .whenTimestampReserved(
+                        current.greatestHlc(), () -> context.loop().post(then));
+    }
+
+    /**
+     * A promoted key's first entry holds the result of its quorum writes, so the key cannot be read before that entry
+     * commits.
+     *
+     * @param retry runs after the entry commits, if it is still uncommitted
+     * @param now runs if it is already committed
+     */
+    private void whenPromotionCommitted(Key key, Callback callback, Runnable retry, Runnable now) {
+        RaftEntry latest = replica.newest(key);
+        if (!context.keeps(GroupRule.READ_AFTER_THE_TAKE_OVER)
+                || latest == null
+                || replica.newestCommitted(key) != null
+                || isStoredAsOwned(key)) {
+            now.run();
+        } else {
+            replica.whenCommitted(latest.index, callback::isAbandoned, () -> replica.run(retry));
+        }
+    }
+
+    private boolean isStoredAsOwned(Key key) {
+        RecordView held = replica.stateMachine().lookup(key);
+        RecordMeta meta = held == null ? null : held.meta();
+        return meta != null && meta.ownership() == KeyOwnership.OWNED;
+    }
+
+    /** The version of the live value; 0 if there is none. */
+    private long version(RecordMeta meta) {
+        if (meta.siblings().isEmpty()) {
+            return 0;
+        }
+        SiblingMeta latest = meta.siblings().getFirst();
+        boolean gone = latest.tombstone()
+                || (latest.expiryMillis() != 0
+                        && latest.expiryMillis()
+                                <= Hlc.millis(replica.stateMachine().now()));
+        return gone ? 0 : latest.dot().hlc();
+    }
+
+    // --- reads
+
+    void read(Key key, Callback callback) {
+        replica.run(() -> tryRead(key, callback));
+    }
+
+    void confirmLeadership(Consumer<Boolean> then) {
+        replica.run(() -> {
+            if (!replica.isLeader() || replica.isRecovering() || replica.readObstacle() != null) {
+                then.accept(false);
+                return;
+            }
+            replica.read(new PendingRead() {
+                @Override
+                public void ready() {
+                    then.accept(true);
+                }
+
+                @Override
+                public void failed() {
+                    then.accept(false);
+                }
+            });
+        });
+    }
+
+    private void tryRead(Key key, Callback callback) {
+        if (mayServe(callback) && requireOwned(key, callback, () -> tryRead(key, callback)) != null) {
+            afterReadIndex(
+                    callback,
+                    () -> whenPromotionCommitted(
+                            key,
+                            callback,
+                            () -> tryRead(key, callback),
+                            () -> readCommitted(key, callback, record -> respond(key, record, callback))));
+        }
+    }
+
+    private void readCommitted(Key key, Callback callback, Consumer<@Nullable KeyRecord> then) {
+        RaftEntry entry = replica.newestCommitted(key);
+        if (entry != null) {
+            then.accept(entry.record);
+            return;
+        }
+        replica.stateMachine().read(key, new ReadListener() {
+            @Override
+            public void onRecord(RecordView held) {
+                byte[] encoded = held.encoded();
+                KeyRecord record;
+                try {
+                    record = encoded == null ? null : RecordCodec.decode(encoded);
+                } catch (MalformedRecordException damaged) {
+                    refused(Refusal.CANNOT_SAY);
+                    return;
+                }
+                replica.run(() -> then.accept(record));
+            }
+
+            @Override
+            public void refused(Refusal why) {
+                callback.refused(LeaderRefusal.CANNOT_SAY);
+            }
+        });
+    }
+
+    private void respond(Key key, @Nullable KeyRecord record, Callback callback) {
+        long nowMillis = Hlc.millis(replica.stateMachine().now());
+        if (record != null && record.meta().expiredBy(nowMillis) != 0) {
+            deleteExpired(key, record.meta(), callback, () -> tryRead(key, callback));
+        } else {
+            callback.read(record, nowMillis);
+        }
+    }
+
+    private boolean isExpired(RecordMeta meta) {
+        return meta.expiredBy(Hlc.millis(replica.stateMachine().now())) != 0;
+    }
+
+    /**
+     * <b>Must</b>: no response reveals that a value has expired before its deletion is committed. A later leader with a
+     * slower clock would otherwise return the value again.
+     *
+     * @param retry repeats the operation afterwards
+     */
+    private void deleteExpired(Key key, RecordMeta expired, Callback callback, Runnable retry) {
+        RecordMeta current = requireOwned(key, callback, retry);
+        if (current == null) {
+            return;
+        }
+        if (current.equals(expired)) {
+            if (isRefused(callback, replica.writeObstacle(false))) {
+                return;
+            }
+            Optional<KeyRecord> deleted = replica.stateMachine().buildRecord(current, null, Expiry.NEVER);
+            if (deleted.isEmpty()) {
+                whenTimestampReserved(current, () -> replica.run(retry));
+                return;
+            }
+            Effect.Refused.Cause why = replica.propose(key, deleted.get(), IGNORE_OUTCOME);
+            if (why != null) {
+                callback.refused(toRefusal(why));
+                return;
+            }
+        }
+        afterLatest(key, callback, retry);
+    }
+
+    private void afterReadIndex(Callback callback, Runnable then) {
+        if (isRefused(callback, replica.readObstacle())) {
+            return;
+        }
+        replica.read(new PendingRead() {
+            @Override
+            public void ready() {
+                then.run();
+            }
+
+            @Override
+            public void failed() {
+                callback.refused(LeaderRefusal.NOT_THE_LEADER);
+            }
+        });
+    }
+
+    // --- key promotion and release
+
+    /**
+     * Returns the latest metadata of a key that the group owns. Otherwise returns null, after either refusing the
+     * operation or scheduling {@code again} to run once the key is promoted.
+     */
+    private @Nullable RecordMeta requireOwned(Key key, Callback callback, Runnable retry) {
+        if (!replica.isLeader()) {
+            callback.refused(LeaderRefusal.NOT_THE_LEADER);
+            return null;
+        }
+        RaftEntry entry =
+                context.keeps(GroupRule.JUDGE_BY_THE_WHOLE_LOG) ? replica.newest(key) : replica.newestCommitted(key);
+        if (entry != null) {
+            if (!entry.isRelease || isOnlyWriter()) {
+                return entry.meta();
+            }
+            replica.storedUpTo(); // store the release now; the key can be promoted again afterwards
+            context.loop().schedule(RETRY_NANOS, () -> replica.run(retry));
+            return null;
+        }
+        RecordView held = replica.stateMachine().lookup(key);
+        if (held == null) {
+            callback.refused(LeaderRefusal.CANNOT_SAY);
+            return null;
+        }
+        RecordMeta meta = held.meta();
+        boolean released = meta != null && meta.ownership() == KeyOwnership.RELEASED;
+        if (meta != null && (meta.ownership() == KeyOwnership.OWNED || (released && isOnlyWriter()))) {
+            return meta;
+        }
+        if (meta == null && isOnlyWriter()) {
+            return isRefused(callback, replica.stateMachine().damaged() ? LeaderRefusal.CANNOT_SAY : null)
+                    ? null
+                    : ABSENT;
+        }
+        if (!policies.get().equals(ConflictPolicy.LAST_WRITER_WINS)) {
+            callback.refused(LeaderRefusal.NEEDS_LAST_WRITER_WINS);
+        } else {
+            promote(key, meta == null ? 0 : meta.valueBytes(), new Waiter(callback, retry));
+        }
+        return null;
+    }
+
+    /**
+     * In single-leader mode the local replica has every earlier quorum write, so a promotion need not query other
+     * replicas.
+     *
+     * <p><b>Must</b>: false once quorum writes may resume, because an uncommitted entry could then hide an acknowledged
+     * write.
+     */
+    private boolean isOnlyWriter() {
+        Ring ring = rings.get();
+        return ring.hasSingleLeader(partition)
+                && (ring.targetHasSingleLeader(partition)
+                        || ring.move(partition).getPhase() == MovePhase.COPY);
+    }
+
+    /**
+     * Releases a deleted key to leaderless quorums, so that its tombstone can be collected. Requires last-writer-wins,
+     * because the key could not be promoted again under another policy.
+     */
+    void release(Key key) {
+        replica.run(() -> {
+            RecordView held = replica.stateMachine().lookup(key);
+            boolean may = replica.isLeader()
+                    && replica.writeObstacle(false) == null
+                    && replica.newest(key) == null
+                    && !promotions.containsKey(key)
+                    && policies.get().equals(ConflictPolicy.LAST_WRITER_WINS);
+            RecordMeta meta = held == null ? null : held.meta();
+            if (may && meta != null && meta.ownership() == KeyOwnership.OWNED && version(meta) == 0) {
+                Optional<KeyRecord> gone = replica.stateMachine().buildRecord(meta, null, Expiry.NEVER);
+                if (gone.isPresent()) {
+                    replica.propose(key, gone.get().withOwnership(KeyOwnership.RELEASED), IGNORE_OUTCOME);
+                } else {
+                    whenTimestampReserved(meta, () -> release(key));
+                }
+            }
+        });
+    }
+
+    /** @param valueBytes the size of the local value, as an estimate of each replica's response */
+    private void promote(Key key, long valueBytes, Waiter waiter) {
+        List<Waiter> waiting = promotions.get(key);
+        if (waiting != null) {
+            waiting.add(waiter);
+            return;
+        }
+        Ring ring = rings.get();
+        KeyPromotion promotion =
+                new KeyPromotion(context, replica, ring, partition, isOnlyWriter(), key, new PromotionListener(key));
+        long bytes = valueBytes * ring.holders(partition).size();
+        if (isRefused(waiter.callback(), replica.writeObstacle(false))
+                || isRefused(
+                        waiter.callback(),
+                        bytes > 0 && !context.memory().admitsValues() ? LeaderRefusal.OVERLOADED : null)
+                || isRefused(
+                        waiter.callback(),
+                        promotion.canFinishWith(context.peers()::isUp) ? null : LeaderRefusal.TOO_FEW_REPLICAS)) {
+            return;
+        }
+        if (!promotion.canFinishWith(context.peers()::isLinked)) {
+            context.loop()
+                    .schedule(
+                            RETRY_NANOS,
+                            () -> replica.run(
+                                    waiter.retry())); // a replica is reconnecting, or will soon be marked down
+            return;
+        }
+        promotions.put(key, new ArrayList<>(List.of(waiter)));
+        promotion.start(bytes);
+    }
+
+    /** Proposes the first entry of a key once its replicas are fenced. */
+    private final class PromotionListener implements KeyPromotion.Listener {
+        private final Key key;
+
+        PromotionListener(Key key) {
+            this.key = key;
+        }
+
+        @Override
+        public boolean isWanted() {
+            List<Waiter> waiting = promotions.get(key);
+            if (waiting == null) {
+                return false;
+            }
+            waiting.removeIf(waiter -> waiter.callback().isAbandoned());
+            return !waiting.isEmpty();
+        }
+
+        @Override
+        public void fenced(KeyRecord merged) {
+            Optional<KeyRecord> adopted = firstOwnedRecord(merged);
+            if (adopted.isEmpty()) {
+                whenTimestampReserved(merged.meta(), () -> replica.run(() -> retryWaiting(key)));
+                return;
+            }
+            Effect.Refused.Cause why = replica.propose(key, adopted.get(), new Proposal() {
+                @Override
+                public void committed() {
+                    context.events().keyPromoted(partition);
+                }
+            });
+            if (why == null) {
+                retryWaiting(key);
+            } else {
+                outdated();
+            }
+        }
+
+        @Override
+        public void outdated() {
+            context.loop().schedule(RETRY_NANOS, () -> retryWaiting(key));
+        }
+    }
+
+    /**
+     * An absent key is promoted as a tombstone with a timestamp. Without one, a leftover copy of the record would win
+     * over any later write. Returns empty while no timestamp is available.
+     */
+    private Optional<KeyRecord> firstOwnedRecord(KeyRecord merged) {
+        return merged.siblings().isEmpty()
+                ? replica.stateMachine().buildRecord(merged.meta(), null, Expiry.NEVER)
+                : Optional.of(merged.withOwnership(KeyOwnership.OWNED));
+    }
+
+    /** Retries the waiting operations after the current task. */
+    private void retryWaiting(Key key) {
+        List<Waiter> waiting = promotions.remove(key);
+        if (waiting != null) {
+            waiting.forEach(waiter -> replica.run(waiter.retry()));
+        }
+    }
+}

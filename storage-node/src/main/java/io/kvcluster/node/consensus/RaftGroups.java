@@ -1,0 +1,312 @@
+package io.kvcluster.node.consensus;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.coordinator.GroupLeaders;
+import io.kvcluster.node.peer.NodeContext;
+import io.kvcluster.node.peer.RequestTable;
+import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.storage.log.LogSpace;
+import io.kvcluster.node.storage.raft.RaftLog;
+import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.proto.peer.PeerMessage.BodyCase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The entry point of this package: routes calls to the Raft groups on each partition's loop. */
+public final class RaftGroups implements GroupLeaders {
+    /**
+     * Dependencies.
+     *
+     * @param replicas indexed by partition
+     * @param randoms creates one random generator per loop
+     */
+    public record Setup(
+            NodeContext node,
+            Supplier<ConflictPolicy> policies,
+            List<PartitionReplica> replicas,
+            Storage storage,
+            Callbacks callbacks,
+            Supplier<RandomGenerator> randoms,
+            GroupSettings settings) {
+        public Setup {
+            replicas = List.copyOf(replicas);
+        }
+    }
+
+    /** @param headroom the bytes of records for which the disk is guaranteed to have space */
+    public record Storage(RaftLog log, Supplier<LogSpace> space, LongSupplier headroom) {}
+
+    /**
+     * Work that the groups delegate to the rest of the node.
+     *
+     * @param firstGroup runs, on any thread, when this store joins its first group; peers without Raft support are
+     *     refused from then on
+     */
+    public record Callbacks(StateTransfers stateTransfers, FencedKeys fenced, Runnable firstGroup) {}
+
+    /** Starts state transfers. Called on the partition's loop. */
+    public interface StateTransfers {
+        /** Copies all of the partition's records from the other store. {@link #onRepairCompleted} reports completion. */
+        void start(int partition, String storeId);
+    }
+
+    /** Receives keys that have stayed fenced without a completed promotion. Called on the partition's loop. */
+    public interface FencedKeys {
+        void onAbandonedFence(int partition, Key key);
+    }
+
+    /**
+     * Current state and counters since startup.
+     *
+     * @param led groups that this store leads
+     * @param leaderless local groups without a known leader
+     * @param lag the largest follower lag, in entries, among the groups that this store leads
+     * @param electionsWon elections won
+     * @param keysPromoted keys promoted
+     * @param stateTransfers state transfers started
+     */
+    public record Report(
+            int led, int leaderless, long lag, long electionsWon, long keysPromoted, long stateTransfers) {}
+
+    /**
+     * The partitions whose groups cannot serve here, by cause.
+     *
+     * @param leaderless without a known leader for several seconds
+     * @param incomplete this replica lost data, and no leader has restored it yet
+     * @param stalled led here, and unable to commit for several seconds
+     * @param usesRaft this node takes part in at least one group
+     */
+    public record Health(List<Integer> leaderless, List<Integer> incomplete, List<Integer> stalled, boolean usesRaft) {
+        static final Health GOOD = new Health(List.of(), List.of(), List.of(), false);
+
+        public Health {
+            leaderless = List.copyOf(leaderless);
+            incomplete = List.copyOf(incomplete);
+            stalled = List.copyOf(stalled);
+        }
+    }
+
+    private final Setup setup;
+    private final RaftSupport raftSupport;
+    private final GroupStats stats;
+    private final FollowedLeaders followed;
+    private final List<LoopRaftGroups> loops = new ArrayList<>();
+
+    public RaftGroups(Setup setup, GroupEvents events) {
+        this.setup = setup;
+        this.raftSupport = new RaftSupport(
+                setup.node().storeId(),
+                setup.node().rings(),
+                setup.node().peers(),
+                setup.callbacks().firstGroup());
+        this.stats = new GroupStats(setup.node().storeId(), setup.replicas().size(), events);
+        this.followed = new FollowedLeaders(setup.replicas().size());
+        for (int i = 0; i < setup.node().loops().size(); i++) {
+            RandomGenerator random = setup.randoms().get();
+            RaftMemory memory = new RaftMemory(
+                    setup.settings().memoryBytes() / setup.node().loops().size(),
+                    () -> setup.storage().headroom().getAsLong()
+                            / setup.node().loops().size());
+            RaftContext context = new RaftContext(
+                    setup.node().storeId(),
+                    setup.node().loops().get(i),
+                    setup.node().clock(),
+                    random,
+                    setup.settings(),
+                    setup.node().peers(),
+                    setup.storage().log(),
+                    setup.storage().space(),
+                    memory,
+                    new EntryLoader(setup.storage().log(), memory),
+                    setup.callbacks().stateTransfers(),
+                    stats,
+                    new ReplicationDelays(random),
+                    new LeadershipChecks(
+                            setup.node().loops().get(i),
+                            setup.node().clock(),
+                            setup.node().peers()),
+                    followed);
+            loops.add(new LoopRaftGroups(i, setup, context, raftSupport));
+        }
+    }
+
+    /** Call once, from any thread. */
+    public void start() {
+        loops.forEach(loop -> loop.loop().post(loop::start));
+    }
+
+    /**
+     * Transfers all leaderships. Call before {@link #stop}, from any thread.
+     *
+     * @param done runs on completion or timeout
+     */
+    public void transferLeadership(Runnable done) {
+        AtomicInteger busy = new AtomicInteger(loops.size());
+        for (LoopRaftGroups loop : loops) {
+            loop.loop()
+                    .post(() -> loop.transferLeadership(() -> {
+                        if (busy.decrementAndGet() == 0) {
+                            done.run();
+                        }
+                    }));
+        }
+    }
+
+    /** Thread-safe. */
+    public void stop() {
+        loops.forEach(loop -> loop.loop().post(loop::stop));
+    }
+
+    public void serve(RequestTable table) {
+        table.registerPartitionService(
+                BodyCase.GROUP_MESSAGE,
+                request -> loopOf(request.partition())
+                        .receive(
+                                request.partition(),
+                                request.storeId(),
+                                request.message().getGroupMessage()));
+        table.registerNodeService(BodyCase.CONFIRM_REQUEST, followed::serve);
+        table.registerPartitionService(
+                BodyCase.FENCE_REQUEST, new FenceRequests(setup.replicas(), setup.settings())::serve);
+    }
+
+    /**
+     * A repair session copied all records that the peer held when it had stored the entries up to this index. Call on
+     * the partition's loop.
+     */
+    public void onRepairCompleted(int partition, long peerApplied) {
+        loopOf(partition).onRepairCompleted(partition, peerApplied);
+    }
+
+    /** The last index whose record is durable in the replica. Call on the partition's loop. */
+    public long applied(int partition) {
+        return loopOf(partition).applied(partition);
+    }
+
+    /**
+     * Whether the stored records may lack a write that was committed before the partition changed at this epoch. Call
+     * on the partition's loop.
+     */
+    public boolean lacksEntriesBefore(int partition, long changedEpoch) {
+        return loopOf(partition).lacksEntriesBefore(partition, changedEpoch);
+    }
+
+    /** False while the partition is damaged and its group has not recorded that yet. Call on the partition's loop. */
+    public boolean hasRecordedDamage(int partition) {
+        return loopOf(partition).hasRecordedDamage(partition);
+    }
+
+    @Override
+    public @Nullable String obstacle() {
+        return raftSupport.obstacle();
+    }
+
+    /** Whether this replica lost data and has not been restored yet. Thread-safe. */
+    public boolean isIncomplete(int partition) {
+        return loopOf(partition).incomplete().contains(partition);
+    }
+
+    /** The state of each moving partition that this store holds. Thread-safe. */
+    public List<MovingGroup> moving() {
+        return loops.stream().flatMap(loop -> loop.moving().stream()).toList();
+    }
+
+    /** Thread-safe. */
+    public Report report() {
+        return stats.report();
+    }
+
+    /** Thread-safe. */
+    public Health health() {
+        List<Health> all = loops.stream().map(LoopRaftGroups::health).toList();
+        return new Health(
+                sorted(all, Health::leaderless),
+                sorted(all, Health::incomplete),
+                sorted(all, Health::stalled),
+                all.stream().anyMatch(Health::usesRaft));
+    }
+
+    private static List<Integer> sorted(List<Health> all, Function<Health, List<Integer>> partitions) {
+        return all.stream().map(partitions).flatMap(List::stream).sorted().toList();
+    }
+
+    /** Heap used by the entries of all groups. Thread-safe. */
+    public long memoryBytes() {
+        return loops.stream().mapToLong(LoopRaftGroups::memoryUsed).sum();
+    }
+
+    public long memoryLimitBytes() {
+        return setup.settings().memoryBytes();
+    }
+
+    /**
+     * A group that this store leads.
+     *
+     * @param epoch the first part of the term: the epoch of the last membership change
+     * @param election the second part of the term
+     * @param lag the lag of the slowest member, in entries
+     */
+    public record LedGroup(int partition, long epoch, long election, long lag) {}
+
+    /** Thread-safe. */
+    public List<LedGroup> led() {
+        return stats.led();
+    }
+
+    /** The store ID of the partition's leader; null if it is unknown or this store is not in the group. Thread-safe. */
+    public @Nullable String knownLeader(int partition) {
+        return stats.leader(partition);
+    }
+
+    /**
+     * The store that leads more than half of the local groups. After a failover, the new leader becomes known one
+     * partition at a time. Thread-safe.
+     */
+    public Optional<String> leaderOfMost() {
+        return stats.leaderOfMost();
+    }
+
+    private LoopRaftGroups loopOf(int partition) {
+        return loops.get(partition % loops.size());
+    }
+
+    // --- for coordinators
+
+    @Override
+    public @Nullable String leader(int partition) {
+        return loopOf(partition).leader(partition);
+    }
+
+    @Override
+    public boolean holds(int partition, Key key, long version) {
+        return loopOf(partition).holds(partition, key, version);
+    }
+
+    @Override
+    public void whenLogIsStored(int partition, Consumer<Boolean> then) {
+        loopOf(partition).whenShown(partition, then);
+    }
+
+    @Override
+    public void read(int partition, Key key, Callback answer) {
+        loopOf(partition).read(partition, key, answer);
+    }
+
+    @Override
+    public void write(int partition, Write write, Callback answer) {
+        loopOf(partition).write(partition, write, answer);
+    }
+
+    @Override
+    public void confirmLeadership(int partition, Consumer<Boolean> then) {
+        loopOf(partition).confirmLeadership(partition, then);
+    }
+}

@@ -1,0 +1,116 @@
+package io.kvcluster.node.consensus;
+
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.replica.RaftStateMachine;
+import io.kvcluster.node.replica.WriteListener;
+import io.kvcluster.node.seams.Loop;
+import java.util.function.Consumer;
+
+/**
+ * Writes the records of committed entries to the partition's replica, retrying until they are durable. Reads use the
+ * entry until then, so writes are batched, and only the latest record of a frequently written key is stored.
+ */
+final class RecordWriter {
+    private static final long RETRY_NANOS = 50_000_000;
+    private static final long BATCH_DELAY_NANOS = 1_000_000_000;
+    /**
+     * Pending bytes that trigger a batch. The limit is small so that entries rarely survive a young garbage collection.
+     */
+    private static final int BATCH_BYTES = 16 << 10;
+
+    private final Loop loop;
+    private final RaftEntryCache entries;
+    private final RaftStateMachine stateMachine;
+    private final Consumer<Runnable> executor;
+    private final Consumer<RaftEntry> stored;
+
+    /** The last index of the latest batch. */
+    private long lastStarted;
+
+    private long committed;
+    private int bytes;
+    private boolean timerSet;
+
+    /**
+     * @param entries all entries that are not stored yet
+     * @param executor runs a task of the group
+     * @param stored receives each entry whose record is durable, in a task of the group
+     */
+    RecordWriter(
+            Loop loop,
+            RaftEntryCache entries,
+            RaftStateMachine stateMachine,
+            Consumer<Runnable> executor,
+            Consumer<RaftEntry> stored) {
+        this.loop = loop;
+        this.entries = entries;
+        this.stateMachine = stateMachine;
+        this.executor = executor;
+        this.stored = stored;
+    }
+
+    /** Resumes after a state transfer up to this index. */
+    void restart(long after) {
+        lastStarted = after;
+        committed = after;
+        bytes = 0;
+    }
+
+    /** @param upTo the commit index */
+    void committed(long upTo) {
+        while (committed < upTo) {
+            bytes += entries.get(++committed).entry.bytes();
+        }
+        if (bytes >= BATCH_BYTES) {
+            writeNow();
+        } else if (lastStarted < committed && !timerSet) {
+            timerSet = true;
+            loop.schedule(
+                    BATCH_DELAY_NANOS,
+                    () -> executor.accept(() -> {
+                        timerSet = false;
+                        writeNow();
+                    }));
+        }
+    }
+
+    /** Writes the pending records now, because a caller is waiting for them. */
+    void flush() {
+        if (lastStarted < committed) {
+            executor.accept(this::writeNow);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // compares entry identity
+    private void writeNow() {
+        long upTo = committed;
+        bytes = 0;
+        while (lastStarted < upTo) {
+            RaftEntry entry = entries.get(++lastStarted);
+            if (entry.key == null || entries.newest(entry.key, upTo) == entry) {
+                write(entry); // also marks the key's older entries as stored
+            } else if (entry.stored) {
+                executor.accept(() -> stored.accept(entry)); // stored before the last restart
+            }
+        }
+    }
+
+    private void write(RaftEntry entry) {
+        if (entry.key == null || entry.record == null) {
+            executor.accept(() -> stored.accept(entry));
+            return;
+        }
+        stateMachine.store(entry.key, entry.record, entry.encoded(), new WriteListener() {
+            @Override
+            public void durable() {
+                executor.accept(() -> stored.accept(entry));
+            }
+
+            @Override
+            public void refused(Refusal why) {
+
+                loop.schedule(RETRY_NANOS, () -> executor.accept(() -> write(entry)));
+            }
+        });
+    }
+}

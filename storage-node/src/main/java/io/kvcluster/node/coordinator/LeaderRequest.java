@@ -1,0 +1,361 @@
+package io.kvcluster.node.coordinator;
+
+import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Expiry;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.peer.PeerFailure;
+import io.kvcluster.node.peer.PeerResponseListener;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.wire.ForwardCodec;
+import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes one operation to the partition's Raft leader, on this node or another. While no leader is known it retries
+ * until the deadline, so a failover adds latency but no errors. A write that may have arrived is never resent.
+ */
+final class LeaderRequest implements GroupLeaders.Callback {
+    /** Refusals that come from the leader. Any other one means that the node cannot lead now. */
+    private static final Set<Reason> LEADERS_REASONS =
+            EnumSet.of(Reason.DISK_FULL, Reason.OVERLOADED, Reason.CANNOT_SAY, Reason.NOT_ENOUGH_REPLICAS);
+
+    private final Execution execution;
+    private final ReplicaSet.NodeServices node;
+    private final GroupLeaders groups;
+    private final boolean leaderOnly;
+    private final Loop.Timer deadline;
+    private int tries;
+    /** A leader may have accepted the write, and its outcome is not known yet. */
+    private boolean mayBeAccepted;
+
+    private boolean finished;
+    /** The latest refusal that is more specific than a missing leader. */
+    private Outcome.@Nullable NotApplied refusal;
+
+    /** @param leaderOnly refuse with the leader's address instead of forwarding */
+    LeaderRequest(Execution execution, ReplicaSet.NodeServices node, GroupLeaders groups, boolean leaderOnly) {
+        this.execution = execution;
+        this.node = node;
+        this.groups = groups;
+        this.leaderOnly = leaderOnly;
+        long left = execution.deadlineNanos() - node.clock().nanos();
+        this.deadline = execution.loop().schedule(Math.max(0, left), this::expire);
+    }
+
+    void start() {
+        Ring ring = node.rings().current();
+        int partition = execution.partition();
+        String leader = groups.leader(partition);
+        if (execution.isForLeader()) {
+            if (ring.isHolder(partition, node.storeId())) {
+                serveLocally();
+            } else {
+                refused(GroupLeaders.LeaderRefusal.NOT_THE_LEADER);
+            }
+            return;
+        }
+        if (leaderOnly) {
+            serveLocallyOrRedirect(ring, leader);
+            return;
+        }
+        Member target = target(ring, leader);
+        if (target.getStoreId().equals(node.storeId())) {
+            serveLocally();
+        } else {
+            forward(ring, target);
+        }
+    }
+
+    /** While no leader is known, the local attempt triggers an election. */
+    private void serveLocallyOrRedirect(Ring ring, @Nullable String leader) {
+        int partition = execution.partition();
+        Member named = ring.holders(partition).stream()
+                .filter(member -> member.getStoreId().equals(leader))
+                .findFirst()
+                .orElse(ring.primary(partition));
+        boolean leads = node.storeId().equals(leader);
+        boolean leaderless = leader == null || !node.peers().isLinked(leader);
+        if (ring.isHolder(partition, node.storeId()) && (leads || leaderless)) {
+            serveLocally();
+            return;
+        }
+        String reached = node.peers().address(named.getStoreId());
+        finish(Outcome.NotApplied.notLeader(
+                node.name(), new Outcome.Leader(named.getName(), reached.isEmpty() ? named.getAddress() : reached)));
+    }
+
+    /** The leader, or each replica in turn if none is known. A request to a replica triggers an election. */
+    private Member target(Ring ring, @Nullable String leader) {
+        List<Member> members = ring.holders(execution.partition());
+        for (Member member : members) {
+            if (member.getStoreId().equals(leader)) {
+                return member;
+            }
+        }
+        for (int i = 0; i < members.size(); i++) {
+            Member member = members.get((tries + i) % members.size());
+            if (node.peers().isReady(member.getStoreId())) {
+                return member;
+            }
+        }
+        return members.get(tries % members.size());
+    }
+
+    // --- local leader
+
+    private void serveLocally() {
+        execution.trace().requested(node.name(), OperationTrace.Step.LEAD);
+        switch (execution.command()) {
+            case Command.Get get -> groups.read(execution.partition(), get.key(), this);
+            case Command.Put put -> write(put.value(), put.expiry());
+            case Command.Delete _ -> write(null, Expiry.NEVER);
+        }
+    }
+
+    private void write(byte @Nullable [] value, Expiry expiry) {
+        Command command = execution.command();
+        groups.write(
+                execution.partition(),
+                new GroupLeaders.Write(
+                        command.key(), value, expiry, command.request().condition()),
+                this);
+    }
+
+    @Override
+    public boolean isAbandoned() {
+        return finished;
+    }
+
+    @Override
+    public void proposed() {
+        mayBeAccepted = true;
+    }
+
+    @Override
+    public void read(@Nullable KeyRecord record, long decidedMillis) {
+        execution.trace().responded(node.name());
+        finish(node.contexts().read(execution.command().key(), record, decidedMillis, service()));
+    }
+
+    @Override
+    public void written(KeyRecord record) {
+        execution.trace().responded(node.name());
+        finish(new Outcome.Applied(
+                record.greatestHlc(), node.contexts().token(execution.command().key(), record), service()));
+    }
+
+    private Outcome.ServingInfo service() {
+        Ring ring = node.rings().current();
+        int partition = execution.partition();
+        ConsistencyLevel level = ring.hasSingleLeader(partition) ? execution.level() : ConsistencyLevel.STRONG;
+        return new Outcome.ServingInfo(node.name(), level, commitQuorum(ring, partition), ring.epoch());
+    }
+
+    @Override
+    public void mismatch(long version) {
+        execution.trace().responded(node.name());
+        finish(Outcome.NotApplied.mismatch(version));
+    }
+
+    @Override
+    public void refused(GroupLeaders.LeaderRefusal why) {
+        mayBeAccepted = false;
+        if (finished) {
+            return;
+        }
+        if (execution.isForLeader() || why == GroupLeaders.LeaderRefusal.NO_QUORUM) {
+            finish(notApplied(why));
+        } else {
+            retryOrFinish(why == GroupLeaders.LeaderRefusal.NOT_THE_LEADER ? null : notApplied(why));
+        }
+    }
+
+    /** @param why null if the node that was asked is not the leader */
+    private void retryOrFinish(Outcome.@Nullable NotApplied why) {
+        refusal = why;
+        boolean hopeless = why != null
+                && (!why.retryable()
+                        || why.reason() == Reason.NOT_ENOUGH_REPLICAS
+                        || (why.reason() == Reason.DISK_FULL && !mayFindSpace()));
+        if (why != null && hopeless) {
+            finish(why);
+        } else {
+            retryLater();
+        }
+    }
+
+    /** Enough replicas have free space to commit: a leader whose own disk is full transfers its leadership to one of them. */
+    private boolean mayFindSpace() {
+        Ring ring = node.rings().current();
+        int partition = execution.partition();
+        long free = ring.replicas(partition).stream()
+                .map(Member::getStoreId)
+                .filter(store -> node.peers().isUp(store) && !node.peers().isDiskFull(store))
+                .count();
+        return free >= commitQuorum(ring, partition);
+    }
+
+    private static int commitQuorum(Ring ring, int partition) {
+        return ring.hasSingleLeader(partition) ? ring.write(partition) : ring.majority(partition);
+    }
+
+    @Override
+    public void unknown() {
+        if (execution.command() instanceof Command.Get) {
+            refused(GroupLeaders.LeaderRefusal.NOT_THE_LEADER);
+        } else {
+            finish(
+                    new Outcome.Unknown(
+                            Reason.PEER_LOST,
+                            "node " + node.name()
+                                    + " lost the leadership of the key's partition during the write; the write may have been applied"));
+        }
+    }
+
+    private void retryLater() {
+        tries++;
+        execution.loop().schedule(node.settings().retryAfterNanos(), () -> {
+            if (!finished) {
+                start();
+            }
+        });
+    }
+
+    // --- remote leader
+
+    private void forward(Ring ring, Member to) {
+        execution.trace().requested(to.getName(), OperationTrace.Step.FORWARD);
+        PeerMessage.Builder message = ReplicaSet.message(ring, execution.trace())
+                .setForwardRequest(ForwardCodec.toLeader(execution.command()));
+        mayBeAccepted = true;
+        node.peers()
+                .sendRequest(
+                        to.getStoreId(),
+                        message,
+                        execution.loop(),
+                        execution.deadlineNanos(),
+                        new PeerResponseListener() {
+                            @Override
+                            public void onResponse(PeerMessage answer) {
+                                handleOutcome(ForwardCodec.decode(answer.getForwardAnswer()));
+                            }
+
+                            @Override
+                            public void onFailure(PeerFailure why) {
+                                onPeerFailure(to, why);
+                            }
+                        });
+    }
+
+    private void handleOutcome(Outcome outcome) {
+        if (outcome instanceof Outcome.NotApplied refused && refused.retryable()) {
+            mayBeAccepted = false;
+            if (!finished) {
+                retryOrFinish(LEADERS_REASONS.contains(refused.reason()) ? refused : null);
+            }
+        } else {
+            finish(outcome);
+        }
+    }
+
+    private void onPeerFailure(Member to, PeerFailure why) {
+        if (finished) {
+            return;
+        }
+        boolean read = execution.command() instanceof Command.Get;
+        if (why == PeerFailure.NOT_SENT || why.isRefusal() || (read && why == PeerFailure.LOST)) {
+            mayBeAccepted = false;
+            retryLater();
+        } else if (why == PeerFailure.LOST) {
+            finish(new Outcome.Unknown(
+                    Reason.PEER_LOST,
+                    "lost the connection to Raft leader " + to.getName() + "; the write may have been applied"));
+        } else {
+            expire();
+        }
+    }
+
+    // --- completion
+
+    private void expire() {
+        boolean write = !(execution.command() instanceof Command.Get);
+        if (mayBeAccepted && write) {
+            finish(new Outcome.Unknown(
+                    Reason.TIMEOUT,
+                    "the Raft leader did not respond before the deadline; the write may have been applied"));
+        } else {
+            finish(refusal == null ? notApplied(GroupLeaders.LeaderRefusal.NOT_THE_LEADER) : refusal);
+        }
+    }
+
+    private Outcome.NotApplied notApplied(GroupLeaders.LeaderRefusal why) {
+        return switch (why) {
+            case NOT_THE_LEADER, NO_QUORUM ->
+                new Outcome.NotApplied(
+                        Reason.NO_LEADER,
+                        true,
+                        "partition " + execution.partition()
+                                + " has no Raft leader; the Available condition of the KvCluster gives the cause");
+            case TOO_FEW_REPLICAS ->
+                new Outcome.NotApplied(
+                        Reason.NOT_ENOUGH_REPLICAS,
+                        true,
+                        "node " + node.name() + " leads partition " + execution.partition()
+                                + ", but reaches too few replicas for the quorums in spec.quorums");
+            case CANNOT_SAY ->
+                new Outcome.NotApplied(
+                        Reason.CANNOT_SAY,
+                        true,
+                        "node " + node.name()
+                                + " leads the key's partition, but its replica is still being repaired or reindexed");
+            case OVERLOADED ->
+                new Outcome.NotApplied(
+                        Reason.OVERLOADED,
+                        true,
+                        "the key's partition is overloaded: too many writes are waiting for replication; retry with backoff");
+            case DISK_FULL ->
+                new Outcome.NotApplied(
+                        Reason.DISK_FULL,
+                        true,
+                        "partition " + execution.partition()
+                                + " has too few replicas with free disk space; reads and deletes still work");
+            case NEEDS_LAST_WRITER_WINS ->
+                new Outcome.NotApplied(
+                        Reason.NEEDS_LAST_WRITER_WINS,
+                        false,
+                        "level strong requires spec.conflictResolution LastWriterWins, but this cluster keeps siblings");
+        };
+    }
+
+    private void finish(Outcome outcome) {
+        if (!finished) {
+            finished = true;
+            deadline.cancel();
+            end(outcome);
+        }
+    }
+
+    /**
+     * A read at level local must see an earlier write at that level, so wait until the local replica has applied it.
+     */
+    private void end(Outcome outcome) {
+        boolean late = execution.level() == ConsistencyLevel.LOCAL
+                && outcome instanceof Outcome.Applied applied
+                && node.rings().current().isHolder(execution.partition(), node.storeId())
+                && !groups.holds(execution.partition(), execution.command().key(), applied.version())
+                && node.clock().nanos() < execution.deadlineNanos();
+        if (late) {
+            execution.loop().schedule(node.settings().retryAfterNanos(), () -> end(outcome));
+        } else {
+            execution.complete(outcome);
+        }
+    }
+}

@@ -1,0 +1,291 @@
+package io.kvcluster.node.peer;
+
+import io.kvcluster.node.seams.Transport;
+import io.kvcluster.proto.peer.Hello;
+import io.kvcluster.proto.peer.Lane;
+import io.kvcluster.proto.peer.PeerFrame;
+import io.kvcluster.proto.peer.PeerMessage;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one link from open to close. The transport thread reads and writes frames, the peer loop validates the
+ * Hello and establishes the link, and any thread may queue messages.
+ *
+ * <p>The dialling side sends its Hello when the link opens. The accepting side validates it and replies with its own.
+ * No other message is processed before that: frames that arrive during validation are buffered.
+ */
+final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHandler.Responder {
+    /** Maximum number of frames buffered while the Hello is validated. */
+    private static final int MAX_EARLY_FRAMES = 256;
+
+    private static final long MAX_EARLY_BYTES = 32L * 1024 * 1024;
+
+    final boolean dialled;
+    /** The store that was dialled; empty on an accepted link. */
+    final String expectedStoreId;
+
+    final long startedNanos;
+    private final LinkManager links;
+    private final FrameDispatcher dispatcher;
+    private final Outbox outbox;
+
+    private volatile @Nullable Lane lane;
+    private volatile Transport.@Nullable Link<PeerFrame> link;
+    private volatile @Nullable Peer peer;
+    private volatile int frameBytes;
+    private volatile boolean legacyFormat;
+    private volatile boolean helloDue;
+    private volatile boolean closed;
+    private volatile @Nullable String closeReason;
+
+    /** Peer loop only. */
+    private long establishedNanos;
+
+    /** Transport thread only. */
+    private boolean helloReceived;
+
+    private final ArrayDeque<PeerFrame> earlyFrames = new ArrayDeque<>();
+    private long earlyBytes;
+
+    /** @param lane null on an accepted link, whose lane is given by the peer's Hello */
+    LinkSession(
+            LinkManager links,
+            FrameDispatcher dispatcher,
+            Outbox outbox,
+            @Nullable Lane lane,
+            String expectedStoreId,
+            long nowNanos) {
+        this.links = links;
+        this.dispatcher = dispatcher;
+        this.outbox = outbox;
+        this.lane = lane;
+        this.dialled = lane != null;
+        this.expectedStoreId = expectedStoreId;
+        this.startedNanos = nowNanos;
+    }
+
+    // --- any thread
+
+    boolean isEstablished() {
+        return peer != null;
+    }
+
+    /** Returns the peer's store ID. Valid only after the link is established. */
+    String storeId() {
+        Peer other = peer;
+        return other == null ? expectedStoreId : other.storeId;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Converts a request to the legacy format if the peer requires it. */
+    void adaptToPeerProtocol(PeerMessage.Builder request) {
+        if (legacyFormat) {
+            LegacyMessageFormat.copyHeaderToBody(request);
+        }
+    }
+
+    boolean offerRequest(OutgoingMessage request) {
+        return !closed && outbox.offerRequest(request) && wake();
+    }
+
+    void offerSystem(PeerMessage message) {
+        outbox.add(new OutgoingMessage(message));
+        wake();
+    }
+
+    @Override
+    public void respond(PeerMessage.Builder response) {
+        if (closed) {
+            return;
+        }
+        OutgoingMessage message = new OutgoingMessage(response.build());
+        Peer requester = peer;
+        if (requester != null && message.bytes > requester.maxMessageBytes()) {
+            // Otherwise the peer would close the link and fail all its pending requests.
+            message = new OutgoingMessage(PeerRejections.tooLarge(message.message));
+        }
+        if (outbox.offerResponse(message)) {
+            wake();
+        } else {
+            close("response queue is full: the peer is not reading responses");
+        }
+    }
+
+    void close(String reason) {
+        closeReason = reason;
+        Transport.Link<PeerFrame> opened = link;
+        if (opened != null) {
+            opened.close(reason);
+        }
+    }
+
+    int queued() {
+        return outbox.depth();
+    }
+
+    private boolean wake() {
+        if (outbox.tryMarkAwake()) {
+            Transport.Link<PeerFrame> opened = link;
+            if (opened != null) {
+                opened.wake();
+            }
+        }
+        return true;
+    }
+
+    // --- peer loop
+
+    /** @param connecting the link returned by {@link Transport#connect}, not yet open */
+    void connecting(Transport.Link<PeerFrame> connecting) {
+        link = connecting;
+    }
+
+    /** Starts sending frames after the peer's Hello was accepted. On an accepted link, the first frame is our Hello. */
+    void establish(Peer established, Lane peerLane, int bytes, long nowNanos) {
+        establishedNanos = nowNanos;
+        lane = peerLane;
+        frameBytes = bytes;
+        legacyFormat = established.protocol < Handshake.PROTOCOL_HEADER_FIELDS;
+        helloDue = !dialled;
+        peer = established;
+        wakeLink();
+    }
+
+    /** Sends a new Hello on an established link, because its content has changed. */
+    void resendHello() {
+        helloDue = true;
+        wakeLink();
+    }
+
+    private void wakeLink() {
+        Transport.Link<PeerFrame> opened = link;
+        if (opened != null) {
+            opened.wake();
+        }
+    }
+
+    /** Valid only after the link is established. */
+    long establishedNanos() {
+        return establishedNanos;
+    }
+
+    Lane lane() {
+        Lane known = lane;
+        return known == null ? Lane.FOREGROUND : known;
+    }
+
+    String resolvedAddress() {
+        Transport.Link<PeerFrame> opened = link;
+        return opened == null ? "" : opened.resolvedAddress();
+    }
+
+    String remoteAddress() {
+        Transport.Link<PeerFrame> opened = link;
+        return opened == null ? "" : opened.remoteAddress();
+    }
+
+    // --- transport thread
+
+    @Override
+    public void opened(Transport.Link<PeerFrame> opened) {
+        link = opened;
+        String reason = closeReason;
+        if (reason != null) {
+            opened.close(reason);
+        } else if (dialled) {
+            opened.send(dispatcher.newFrame().setHello(links.hello(this)).build());
+        }
+    }
+
+    @Override
+    public void received(PeerFrame frame) {
+        if (!helloReceived) {
+            onFirstFrame(frame);
+            return;
+        }
+        Peer established = peer;
+        if (established != null && earlyFrames.isEmpty()) {
+            dispatcher.onFrame(established, this, frame);
+        } else if (earlyFrames.size() < MAX_EARLY_FRAMES && earlyBytes < MAX_EARLY_BYTES) {
+            bufferEarlyFrame(frame);
+        } else {
+            close("too many frames received before the handshake completed");
+        }
+    }
+
+    /** Buffers a frame until the Hello has been validated. */
+    private void bufferEarlyFrame(PeerFrame frame) {
+        earlyBytes += frame.getSerializedSize();
+        earlyFrames.add(frame);
+    }
+
+    private void onFirstFrame(PeerFrame frame) {
+        if (!frame.hasHello()) {
+            close("the first frame has no Hello");
+            return;
+        }
+        helloReceived = true;
+        links.runOnPeerLoop(() -> links.recordPeerHlc(frame.getHello().getStoreId(), frame.getHlc()));
+        if (!links.isSelf(frame.getHello()) && !dispatcher.observeHlc(frame)) {
+            close(FrameDispatcher.clockSkewReason(frame.getHello()));
+            return;
+        }
+        if (frame.getMessagesCount() > 0) {
+            // Messages in the Hello's frame also wait for validation.
+            bufferEarlyFrame(frame.toBuilder().clearHello().build());
+        }
+        Hello hello = frame.getHello();
+        links.runOnPeerLoop(() -> links.onHello(this, hello));
+    }
+
+    @Override
+    public void ready() {
+        Peer established = peer;
+        if (established == null || closed) {
+            return;
+        }
+        while (!earlyFrames.isEmpty()) {
+            dispatcher.onFrame(established, this, earlyFrames.poll());
+        }
+        flush();
+    }
+
+    private void flush() {
+        Transport.Link<PeerFrame> open = link;
+        if (open == null) {
+            return;
+        }
+        do {
+            while (true) {
+                // Leave the outbox awake: the transport calls ready() again.
+                if (!open.isReady()) {
+                    return;
+                }
+                PeerFrame.Builder frame = PeerFrame.newBuilder();
+                if (helloDue) {
+                    // Send the Hello in its own frame: older releases ignore messages in the frame of the first Hello.
+                    helloDue = false;
+                    frame.setHello(links.hello(this));
+                } else if (!outbox.drainTo(frame, frameBytes)) {
+                    break;
+                }
+                open.send(dispatcher.finishFrame(frame).build());
+            }
+        } while (outbox.markIdleAndRecheck());
+    }
+
+    @Override
+    public void closed(String reason) {
+        closed = true;
+        links.sessionClosed(this, reason);
+    }
+
+    @Override
+    public String toString() {
+        return (dialled ? "link to " + expectedStoreId : "link from " + remoteAddress()) + " " + lane();
+    }
+}

@@ -1,0 +1,98 @@
+package io.kvcluster.node.peer;
+
+import io.kvcluster.proto.kv.Failure;
+import io.kvcluster.proto.kv.Reason;
+import io.kvcluster.proto.peer.ForwardAnswer;
+import io.kvcluster.proto.peer.PeerMessage;
+import io.kvcluster.proto.peer.PeerMessage.BodyCase;
+import io.kvcluster.proto.peer.PeerStatus;
+import io.kvcluster.proto.peer.ReadAnswer;
+import io.kvcluster.proto.peer.RingUpdate;
+import io.kvcluster.proto.ring.RingTable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds and reads rejections. A rejection has a status in its header, and carries the newer ring if the request's
+ * epoch was too old.
+ */
+final class PeerRejections {
+    private static final Failure FORWARD_SKEWED = Failure.newBuilder()
+            .setReason(Reason.CLOCK_SKEW)
+            .setMessage(
+                    "the clock of the node that forwarded the request is too far ahead of the replica's clock; synchronize the clocks")
+            .setNotApplied(true)
+            .setRetryable(true)
+            .build();
+
+    private static final Failure FORWARD_TOO_LARGE = Failure.newBuilder()
+            .setReason(Reason.INTERNAL)
+            .setMessage(
+                    "the key's values are too large to forward between nodes; send the request directly to a replica (see /mapping)")
+            .setNotApplied(true)
+            .build();
+
+    private static final Failure FORWARD_EXCLUDED = Failure.newBuilder()
+            .setReason(Reason.WRONG_EPOCH)
+            .setMessage(
+                    "a forced recovery excluded the node that received the request, or the replica to which it forwarded it")
+            .setNotApplied(true)
+            .setRetryable(true)
+            .build();
+
+    private PeerRejections() {}
+
+    /** Rejects a request to or from a store that a forced recovery excluded. */
+    static PeerMessage.Builder excluded(PeerMessage request, @Nullable RingTable ring) {
+        return request.getBodyCase() == BodyCase.FORWARD_REQUEST
+                ? forward(request, FORWARD_EXCLUDED)
+                : of(request, PeerStatus.PEER_WRONG_EPOCH, ring);
+    }
+
+    /**
+     * Builds a rejection in the same message format as the request.
+     *
+     * @param newer the newer ring to attach, or null
+     */
+    static PeerMessage.Builder of(PeerMessage request, PeerStatus reason, @Nullable RingTable newer) {
+        if (request.getBodyCase() == BodyCase.FORWARD_REQUEST) {
+            // Only clock skew gets here. Any other failure of a forwarded operation is returned as its outcome.
+            return forward(request, FORWARD_SKEWED);
+        }
+        if (request.getDeadlineMillis() == 0) {
+            return LegacyMessageFormat.refusal(request, reason, newer);
+        }
+        PeerMessage.Builder refusal =
+                PeerMessage.newBuilder().setId(request.getId()).setRefusal(reason);
+        return newer == null
+                ? refusal
+                : refusal.setRingUpdate(RingUpdate.newBuilder().setRing(newer));
+    }
+
+    /** Builds the rejection that replaces a response above the receiver's size limit. */
+    static PeerMessage tooLarge(PeerMessage response) {
+        PeerMessage.Builder small = response.hasForwardAnswer()
+                ? forward(response, FORWARD_TOO_LARGE)
+                // The response held a record. Use the legacy format, because older releases have the smaller limit and
+                // all releases read it.
+                : PeerMessage.newBuilder()
+                        .setId(response.getId())
+                        .setReadAnswer(ReadAnswer.newBuilder().setStatus(PeerStatus.PEER_FAILED));
+        return small.build();
+    }
+
+    private static PeerMessage.Builder forward(PeerMessage message, Failure reason) {
+        return PeerMessage.newBuilder()
+                .setId(message.getId())
+                .setForwardAnswer(ForwardAnswer.newBuilder().setFailure(reason));
+    }
+
+    /** Returns the rejection status, or OK for a successful response. */
+    static PeerStatus status(PeerMessage response) {
+        return response.getRefusalValue() == 0 ? LegacyMessageFormat.status(response) : response.getRefusal();
+    }
+
+    /** Returns the ring attached to a rejection, or the default instance if there is none. */
+    static RingTable newerRing(PeerMessage refusal) {
+        return refusal.hasRingUpdate() ? refusal.getRingUpdate().getRing() : LegacyMessageFormat.newerRing(refusal);
+    }
+}

@@ -1,0 +1,45 @@
+package io.kvcluster.node.repair;
+
+/**
+ * Connects repair to the Raft groups. A Raft replica that is behind the retained log gets its state transfer through a
+ * repair session. All methods are called on the partition's loop.
+ */
+public interface RaftProgress {
+    /** Returns the applied Raft index of the local replica. */
+    long appliedIndex(int partition);
+
+    /**
+     * Returns true if the local records may lack a write that the Raft group committed before the partition changed at
+     * the given epoch.
+     */
+    boolean lacksEntriesBefore(int partition, long changedEpoch);
+
+    /** Reports that the local replica has all data that another replica had at the given applied index. */
+    void onStateTransferred(int partition, long peerAppliedIndex);
+
+    /**
+     * Returns false while the partition is damaged and its Raft group has not recorded that yet. The replica must stay
+     * suspect until then.
+     */
+    boolean hasRecordedDamage(int partition);
+
+    RaftProgress NONE = new RaftProgress() {
+        @Override
+        public boolean lacksEntriesBefore(int partition, long changedEpoch) {
+            return false;
+        }
+
+        @Override
+        public long appliedIndex(int partition) {
+            return 0;
+        }
+
+        @Override
+        public void onStateTransferred(int partition, long itsApplied) {}
+
+        @Override
+        public boolean hasRecordedDamage(int partition) {
+            return true;
+        }
+    };
+}

@@ -1,0 +1,383 @@
+package io.kvcluster.node.repair;
+
+import io.kvcluster.node.command.Key;
+import io.kvcluster.node.repair.RepairEvents.SessionOutcome;
+import io.kvcluster.node.repair.RepairReport.RunningSession;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.version.Hlc;
+import io.kvcluster.ring.Ring;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Schedules the repair work of one core loop: building Merkle trees, repair sessions, drains, tombstone collection,
+ * restoring corrupt records and hint replay. It initiates at most one session and one collection at a time. Checks for
+ * due work every {@link RepairConfig#tick}. Long tasks yield the loop after each slice.
+ */
+final class RepairScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairScheduler.class);
+
+    private final RepairContext setup;
+    private final RepairEvents events;
+    private final Loop loop;
+    private final List<PartitionRepair> partitions;
+    private final RepairClient client;
+    private final Scrubber scrubber;
+    private final HintReplayScheduler hints;
+    private final Runnable onDrainedEpochUpdated;
+    /** Partitions that are draining, or waiting to retry a failed drain. */
+    private final Set<PartitionRepair> draining = new HashSet<>();
+
+    private int nextPartition;
+    private int nextToDrain;
+    private boolean buildingTrees;
+    private @Nullable RepairSession session;
+    private RunningSession running = RunningSession.NONE;
+    private boolean collecting;
+    private boolean restoring;
+    private boolean drainingData;
+    private boolean stopped;
+    private volatile RepairReport report = RepairReport.EMPTY;
+    private volatile long drainedEpoch;
+
+    /**
+     * @param partitions the partitions of this loop
+     * @param markDirty called with each partition that needs a repair session with a store; the partition may belong to any
+     *     loop
+     * @param onDrainedEpochUpdated runs whenever {@link #drainedEpoch()} has been recomputed
+     */
+    RepairScheduler(
+            int loopNumber,
+            RepairContext setup,
+            RepairEvents events,
+            List<PartitionRepair> partitions,
+            BiConsumer<Integer, String> markDirty,
+            Runnable onDrainedEpochUpdated) {
+        this.setup = setup;
+        this.events = events;
+        this.loop = setup.node().loops().get(loopNumber);
+        this.partitions = List.copyOf(partitions);
+        this.client = new RepairClient(setup, events, loop);
+        this.scrubber = new Scrubber(setup, events, loop);
+        this.hints = new HintReplayScheduler(loopNumber, setup, events, client, markDirty);
+        this.onDrainedEpochUpdated = onDrainedEpochUpdated;
+    }
+
+    void start() {
+        tick();
+    }
+
+    void stop() {
+        stopped = true;
+        scrubber.stop();
+        RepairSession now = session;
+        if (now != null) {
+            now.cancel();
+        }
+    }
+
+    /** Thread-safe. */
+    RepairReport report() {
+        return report;
+    }
+
+    /** Returns the value described in {@link RepairContext#drainedEpochListener} for this loop's partitions. Thread-safe. */
+    long drainedEpoch() {
+        return drainedEpoch;
+    }
+
+    /** Cancels the scrub and the running session. The session is retried later. */
+    void cancel() {
+        scrubber.cancel();
+        RepairSession now = session;
+        if (now != null) {
+            now.cancel();
+        }
+    }
+
+    /**
+     * Makes sessions with all other replicas due immediately for the selected partitions.
+     *
+     * @param full whether to scrub each partition first
+     */
+    void repairNow(IntPredicate selected, boolean full) {
+        for (PartitionRepair partition : partitions) {
+            if (partition.isAssigned() && selected.test(partition.partition())) {
+                if (full) {
+                    scrubber.add(partition);
+                } else {
+                    partition.schedule().markAllDueNow();
+                }
+            }
+        }
+    }
+
+    /** Returns a report for each partition assigned to this store. */
+    List<PartitionReport> describe() {
+        return partitions.stream()
+                .filter(PartitionRepair::isAssigned)
+                .map(partition -> partition.report(scrubber.isScrubbing(partition)))
+                .toList();
+    }
+
+    private void tick() {
+        if (stopped) {
+            return;
+        }
+        loop.schedule(setup.config().tick().toNanos(), this::tick);
+        Ring ring = setup.node().rings().get();
+        if (ring == null) {
+            return;
+        }
+        for (PartitionRepair partition : partitions) {
+            if (partition.applyRing(ring)) {
+                partition.advanceSingleReplicaWatermark();
+                partition.tryClearSuspect();
+            }
+        }
+        startDrains();
+        buildTrees();
+        startNextSession();
+        collectTombstones();
+        restoreCorruptRecord();
+        hints.startNext(ring);
+        publishReport(ring);
+    }
+
+    // --- trees
+
+    private void buildTrees() {
+        if (!buildingTrees) {
+            buildTreeSlice();
+        }
+    }
+
+    private void buildTreeSlice() {
+        buildingTrees = false;
+        for (PartitionRepair partition : partitions) {
+            if (partition.isAssigned() && !partition.replica().isTreeReady() && !stopped) {
+                boolean moved = partition.replica().buildTree(setup.config().sliceRows())
+                        || partition.replica().isTreeBuilding();
+                if (moved) {
+                    buildingTrees = true;
+                    loop.post(this::buildTreeSlice);
+                    return;
+                }
+            }
+        }
+    }
+
+    // --- repair sessions
+
+    private void startNextSession() {
+        if (session != null || partitions.isEmpty()) {
+            return;
+        }
+        PartitionRepair next = null;
+        ReplicaPair nextPair = null;
+        for (int i = 0; i < partitions.size() && (nextPair == null || !nextPair.priority); i++) {
+            PartitionRepair partition = partitions.get((nextPartition + i) % partitions.size());
+            SessionSchedule schedule = partition.schedule();
+            boolean eligible = partition.isAssigned() && partition.replica().isTreeReady() && !schedule.isReserved();
+            ReplicaPair pair = eligible ? schedule.nextDue(client::isReachable) : null;
+            if (pair != null && (nextPair == null || pair.priority)) {
+                next = partition;
+                nextPair = pair;
+            }
+        }
+        if (next != null && nextPair != null) {
+            nextPartition = (partitions.indexOf(next) + 1) % partitions.size();
+            startSession(next, nextPair);
+        }
+    }
+
+    private void startSession(PartitionRepair partition, ReplicaPair pair) {
+        pair.dirty = false;
+        running = new RunningSession(
+                partition.partition(), pair.storeId, setup.node().clock().wallMillis());
+        RepairSession newSession = new RepairSession(
+                partition, pair, client, setup.config(), events, result -> onSessionEnded(partition, pair, result));
+        session = newSession;
+        partition.schedule().setLocalSession(newSession);
+        newSession.start();
+    }
+
+    private void onSessionEnded(PartitionRepair partition, ReplicaPair pair, RepairSession.Result result) {
+        session = null;
+        partition.schedule().setLocalSession(null);
+        running = RunningSession.NONE;
+        switch (result) {
+            case RepairSession.Result.Complete complete -> {
+                events.sessionEnded(complete.keys() == 0 ? SessionOutcome.EQUAL : SessionOutcome.REPAIRED);
+                if (complete.keys() > 0) {
+                    LOG.info(
+                            "event=exchanged partition={} store={} keys={}",
+                            partition.partition(),
+                            pair.storeId,
+                            complete.keys());
+                }
+                partition.onSessionCompleted(pair, complete);
+            }
+            case RepairSession.Result.Busy _ -> partition.schedule().onPeerBusy(pair);
+            case RepairSession.Result.Failed(String why) -> {
+                events.sessionEnded(SessionOutcome.FAILED);
+                LOG.debug(
+                        "event=exchange-failed partition={} store={} why=\"{}\"",
+                        partition.partition(),
+                        pair.storeId,
+                        why);
+                partition.schedule().onFailed(pair);
+            }
+        }
+        if (!stopped) {
+            loop.post(this::startNextSession);
+        }
+    }
+
+    // --- draining
+
+    /**
+     * Applies a new ring without waiting for the next tick, because writes wait for joining replicas to start copying.
+     */
+    void applyRing() {
+        applyRing(partitions);
+    }
+
+    private void applyRing(List<PartitionRepair> changed) {
+        Ring ring = setup.node().rings().get();
+        if (!stopped && ring != null) {
+            changed.forEach(partition -> partition.applyRing(ring));
+            startDrains();
+        }
+    }
+
+    /** Starts drains. Empty replicas finish immediately and in parallel; replicas with data drain one at a time. */
+    private void startDrains() {
+        int first = nextToDrain;
+        for (int i = 0; i < partitions.size(); i++) {
+            PartitionRepair partition = partitions.get((first + i) % partitions.size());
+            boolean hasData = partition.replica().keys() > 0;
+            // Corrupt records must be restored before the drain.
+            boolean eligible =
+                    partition.isDraining() && partition.replica().corrupt().size() == 0 && !(hasData && drainingData);
+            if (eligible && draining.add(partition)) {
+                if (hasData) {
+                    drainingData = true;
+                    nextToDrain = (first + i + 1) % partitions.size();
+                }
+                new ReplicaDrain(
+                                setup,
+                                partition.replica(),
+                                client,
+                                events,
+                                done -> onDrainEnded(partition, hasData, done))
+                        .start();
+            }
+        }
+    }
+
+    private void onDrainEnded(PartitionRepair partition, boolean hadData, boolean done) {
+        drainingData &= !hadData;
+        if (done) {
+            draining.remove(partition);
+            loop.post(() -> applyRing(List.of(partition)));
+        } else {
+            loop.schedule(setup.config().retryAfter().toNanos(), () -> draining.remove(partition));
+        }
+    }
+
+    // --- tombstone collection and corrupt records
+
+    private void collectTombstones() {
+        if (collecting) {
+            return;
+        }
+        for (PartitionRepair partition : partitions) {
+            if (partition.collectionDue() && allReachable(partition)) {
+                collecting = true;
+                new TombstoneCollection(partition, client, setup.config().sliceRows(), events, () -> collecting = false)
+                        .start();
+                return;
+            }
+        }
+    }
+
+    private boolean allReachable(PartitionRepair partition) {
+        return partition.pairs().stream().allMatch(pair -> client.isReachable(pair.storeId));
+    }
+
+    private void restoreCorruptRecord() {
+        if (restoring) {
+            return;
+        }
+        for (PartitionRepair partition : partitions) {
+            boolean mine = partition.isAssigned() || partition.isDraining();
+            Key corruptKey = mine ? partition.replica().corrupt().take() : null;
+            if (corruptKey != null) {
+                restoring = true;
+                new CorruptRecordRepair(partition, corruptKey, client, events, () -> {
+                            restoring = false;
+                            loop.post(this::restoreCorruptRecord);
+                        })
+                        .start();
+                return;
+            }
+        }
+    }
+
+    // --- reporting
+
+    private void publishReport(Ring ring) {
+        int held = 0;
+        int ready = 0;
+        int dirtyPairs = 0;
+        int suspects = 0;
+        long tombstones = 0;
+        int damaged = 0;
+        long repairedUpTo = Long.MAX_VALUE;
+        long oldestMillis = Long.MAX_VALUE;
+        int drainingReplicas = 0;
+        long upTo = ring.epoch();
+        List<RepairReport.CopyProgress> copies = new ArrayList<>();
+        for (PartitionRepair partition : partitions) {
+            partition.copyProgress(ring).ifPresent(copies::add);
+            drainingReplicas += partition.isDraining() ? 1 : 0;
+            if (!partition.isAssigned()) {
+                upTo = partition.isDrained(ring) ? upTo : Math.min(upTo, ring.changedEpoch(partition.partition()) - 1);
+                continue;
+            }
+            held++;
+            ready += partition.replica().isTreeReady() ? 1 : 0;
+            suspects += partition.suspect() ? 1 : 0;
+            tombstones += partition.replica().allTombstones();
+            damaged += partition.replica().corrupt().size();
+            repairedUpTo = Math.min(repairedUpTo, partition.replica().repairedUpTo());
+            for (ReplicaPair pair : partition.pairs()) {
+                dirtyPairs += pair.dirty ? 1 : 0;
+                oldestMillis = Math.min(oldestMillis, pair.lastCompletedMillis);
+            }
+        }
+        drainedEpoch = upTo;
+        onDrainedEpochUpdated.run();
+        report = new RepairReport(
+                held,
+                ready,
+                dirtyPairs,
+                suspects,
+                tombstones,
+                damaged,
+                repairedUpTo == Long.MAX_VALUE ? 0 : Hlc.millis(repairedUpTo),
+                oldestMillis == Long.MAX_VALUE ? 0 : oldestMillis,
+                running.equals(RunningSession.NONE) ? List.of() : List.of(running),
+                scrubber.report(),
+                drainingReplicas,
+                copies);
+    }
+}

@@ -1,0 +1,106 @@
+package io.kvcluster.node.replica;
+
+import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.replica.Change.Decision;
+import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.KeyOwnership;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordCodec;
+import io.kvcluster.node.version.RecordMeta;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for keys that move between leaderless quorums and the Raft group (ADR 27).
+ *
+ * <p><b>Must</b>: a replica refuses quorum writes of a key that is fenced or Raft-owned. Otherwise an acknowledged
+ * write could be lost or a read could be stale.
+ */
+final class OwnershipRules {
+    private static final Decision OWNED = new Decision.Refuse(Refusal.OWNED);
+
+    private OwnershipRules() {}
+
+    static boolean isLeaderless(@Nullable RecordMeta meta) {
+        return meta == null || meta.ownership() == KeyOwnership.LEADERLESS;
+    }
+
+    /** Whether the Raft group wrote the record. Includes released keys. */
+    static boolean isWrittenByGroup(@Nullable RecordMeta meta) {
+        return meta != null && (meta.ownership() == KeyOwnership.OWNED || meta.ownership() == KeyOwnership.RELEASED);
+    }
+
+    /**
+     * Guards a quorum write or write-back.
+     *
+     * @param claimed whether the key has an unstored Raft entry, which this replica may have helped to commit, or the
+     *     partition has a single leader
+     */
+    static Change guardQuorumWrite(BooleanSupplier claimed, Change change) {
+        return (meta, full) -> isLeaderless(meta) && !claimed.getAsBoolean() ? change.decide(meta, full) : OWNED;
+    }
+
+    /**
+     * Guards a record from repair. A fence is local to its replica and is not replicated. It must not block repair, or
+     * the copy that a move waits for would never complete.
+     */
+    static Change guardRepair(KeyRecord incoming, Change change) {
+        Change merge = behindFence(change);
+        return (meta, full) -> {
+            boolean decided = meta != null
+                    && meta.ownership() == KeyOwnership.OWNED
+                    && incoming.ownership() == KeyOwnership.LEADERLESS;
+            boolean nothing = meta == null && incoming.equals(KeyRecord.EMPTY);
+            return decided || nothing ? Decision.Covered.COVERED : merge.decide(meta, full);
+        };
+    }
+
+    /** Applies a change as if the key were not fenced, and keeps the fence. */
+    static Change behindFence(Change change) {
+        return (meta, full) -> {
+            if (meta == null || meta.ownership() != KeyOwnership.FENCED) {
+                return change.decide(meta, full);
+            }
+            RecordMeta held = new RecordMeta(KeyOwnership.LEADERLESS, meta.siblings(), meta.context());
+            Decision decision = change.decide(held, full == null ? null : full.withOwnership(KeyOwnership.LEADERLESS));
+            if (decision instanceof Decision.Append(KeyRecord record, byte[] _)
+                    && record.ownership() != KeyOwnership.OWNED) {
+                KeyRecord fenced = record.withOwnership(KeyOwnership.FENCED);
+                return new Decision.Append(fenced, RecordCodec.encode(fenced));
+            }
+            return decision;
+        };
+    }
+
+    /** What {@link OwnershipRule#MERGE_BEHIND_FENCES} forbids: a quorum's record counts as taken, and is not. */
+    static Change stoppedByFences(KeyRecord incoming, Change change) {
+        return (meta, full) -> {
+            boolean here = meta != null
+                    && meta.ownership() == KeyOwnership.FENCED
+                    && incoming.ownership() == KeyOwnership.LEADERLESS;
+            return here || incoming.ownership() == KeyOwnership.FENCED
+                    ? Decision.Covered.COVERED
+                    : change.decide(meta, full);
+        };
+    }
+
+    /**
+     * Whether a Raft-owned record replaces a later write that this store coordinated. Keeping that write would change
+     * the key outside the Raft log and break compare-and-set. Only the coordinating store reports it, so that it is
+     * counted once.
+     */
+    static boolean discardsLaterWrite(RecordMeta before, RecordMeta after, long storeId) {
+        if (after.ownership() != KeyOwnership.OWNED
+                || isWrittenByGroup(before)
+                || before.siblings().isEmpty()) {
+            return false;
+        }
+        Dot written = before.siblings().getFirst().dot();
+        return written.actor().storeId() == storeId
+                && after.greatest().filter(owned -> owned.hlc() < written.hlc()).isPresent();
+    }
+
+    static KeyRecord withoutFence(KeyRecord record) {
+        return record.ownership() == KeyOwnership.FENCED ? record.withOwnership(KeyOwnership.LEADERLESS) : record;
+    }
+}

@@ -1,0 +1,104 @@
+package io.kvcluster.node.rpc;
+
+import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.CommandHandler;
+import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+
+/**
+ * Runs the independent operations of a batch, in no guaranteed order, with a limited number in flight.
+ *
+ * <p>Outcomes arrive on any thread, possibly before {@code handle} returns. To avoid recursion, further operations are
+ * started in a loop that one thread runs at a time. Reads share the size limit that applies to the writes of a batch;
+ * the client must fetch the keys beyond it separately.
+ */
+public final class BatchExecution {
+    private static final Outcome READ_LIMIT_EXCEEDED = new Outcome.NotApplied(
+            Reason.BATCH_TOO_LARGE,
+            false,
+            "the values read by this batch exceed " + Limits.BATCH_BYTES
+                    + " bytes; read this key in a separate request");
+
+    private final CommandHandler handler;
+    private final List<Command> commands;
+    private final Consumer<List<Outcome>> done;
+    private final AtomicReferenceArray<Outcome> outcomes;
+    private final AtomicInteger remaining;
+    private final AtomicLong readBytes = new AtomicLong();
+    /** Unused permits to start an operation. The thread that raises the count from 0 runs the start loop. */
+    private final AtomicInteger permits = new AtomicInteger();
+    /** Written only by the thread that runs the start loop. */
+    private int nextIndex;
+
+    private BatchExecution(CommandHandler handler, List<Command> commands, Consumer<List<Outcome>> done) {
+        this.handler = handler;
+        this.commands = commands;
+        this.done = done;
+        this.outcomes = new AtomicReferenceArray<>(commands.size());
+        this.remaining = new AtomicInteger(commands.size());
+    }
+
+    /** @param done receives the outcomes in command order; called once, on any thread, and must not block */
+    public static void start(CommandHandler handler, List<Command> commands, Consumer<List<Outcome>> done) {
+        if (commands.isEmpty()) {
+            throw new IllegalArgumentException("a batch must have at least one command");
+        }
+        new BatchExecution(handler, commands, done).addPermits(RpcLimits.BATCH_WINDOW);
+    }
+
+    private void addPermits(int starts) {
+        if (permits.getAndAdd(starts) != 0) {
+            return;
+        }
+        int claimed;
+        do {
+            claimed = permits.get();
+            for (int i = 0; i < claimed && nextIndex < commands.size(); i++) {
+                int index = nextIndex++;
+                start(index, commands.get(index));
+            }
+        } while (permits.addAndGet(-claimed) != 0);
+    }
+
+    private void start(int index, Command command) {
+        if (command instanceof Command.Get && readBytes.get() > Limits.BATCH_BYTES) {
+            onCompleted(index, READ_LIMIT_EXCEEDED);
+        } else {
+            handler.handle(command, outcome -> onCompleted(index, enforceReadLimit(outcome)));
+        }
+    }
+
+    private Outcome enforceReadLimit(Outcome outcome) {
+        if (!(outcome instanceof Outcome.Read read)) {
+            return outcome;
+        }
+        long size = read.contextToken().length;
+        for (Outcome.Version sibling : read.siblings()) {
+            size += sibling.length();
+        }
+        return readBytes.addAndGet(size) > Limits.BATCH_BYTES ? READ_LIMIT_EXCEEDED : outcome;
+    }
+
+    private void onCompleted(int index, Outcome outcome) {
+        outcomes.set(index, outcome);
+        if (remaining.decrementAndGet() == 0) {
+            done.accept(orderedOutcomes());
+        } else {
+            addPermits(1);
+        }
+    }
+
+    private List<Outcome> orderedOutcomes() {
+        Outcome[] all = new Outcome[outcomes.length()];
+        for (int i = 0; i < all.length; i++) {
+            all[i] = outcomes.get(i);
+        }
+        return List.of(all);
+    }
+}

@@ -1,0 +1,171 @@
+package io.kvcluster.node.rpc.grpc;
+
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.StatusRuntimeException;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.rpc.AdmissionControl;
+import io.kvcluster.node.rpc.Problem;
+import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.wire.InvalidRequest;
+import io.kvcluster.node.wire.InvalidRequestException;
+import io.kvcluster.node.wire.RequestRules;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Intercepts calls before their messages are parsed. Applies admission control and the response memory limit, and
+ * converts exceptions (invalid requests, malformed protobuf, bugs) to errors with a reason code.
+ */
+final class AdmissionInterceptor implements ServerInterceptor {
+    private static final Logger log = LoggerFactory.getLogger(AdmissionInterceptor.class);
+
+    private final AdmissionControl admission;
+    private final GrpcConnections connections;
+
+    AdmissionInterceptor(AdmissionControl admission, GrpcConnections connections) {
+        this.admission = admission;
+        this.connections = connections;
+    }
+
+    ServerServiceDefinition guard(ServerServiceDefinition service) {
+        return ServerInterceptors.intercept(ServerInterceptors.useInputStreamMessages(service), this);
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        AdmissionControl.Decision verdict = admission.tryAdmit();
+        if (verdict != AdmissionControl.Decision.ADMITTED) {
+            refuse(
+                    call,
+                    verdict == AdmissionControl.Decision.CLOSED
+                            ? Problem.shuttingDown()
+                            : Problem.overloaded("this node has too many requests in flight"));
+            return new ServerCall.Listener<>() {};
+        }
+        MemoryLimitedCall<Q, A> answers = new MemoryLimitedCall<>(call, connections.client(call.getAttributes()));
+        return new GuardedListener<>(answers, next.startCall(answers, headers));
+    }
+
+    private static void refuse(ServerCall<?, ?> call, Problem problem) {
+        GrpcProblems.StatusAndTrailers closing = GrpcProblems.toStatusAndTrailers(problem);
+        call.close(closing.status(), closing.trailers());
+    }
+
+    /** gRPC serializes the callbacks. The last one is either onComplete or onCancel. */
+    private final class GuardedListener<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final MemoryLimitedCall<Q, ?> call;
+        private long reservedBytes;
+        private boolean refused;
+        private boolean messageReceived;
+
+        GuardedListener(MemoryLimitedCall<Q, ?> call, ServerCall.Listener<Q> service) {
+            super(service);
+            this.call = call;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // guard() converts every message to an InputStream
+        public void onMessage(Q message) {
+            if (refused) {
+                return;
+            }
+            messageReceived = true;
+            try {
+                super.onMessage((Q) enforceSizeLimit((InputStream) message));
+            } catch (InvalidRequestException rejected) {
+                fail(Problem.of(rejected.error()));
+            } catch (StatusRuntimeException malformed) {
+                fail(Problem.of(invalid("the message is not a valid protobuf encoding of the method's request type")));
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (refused) {
+                return;
+            }
+            if (!messageReceived) {
+                fail(Problem.of(invalid("the call has no request message")));
+                return;
+            }
+            try {
+                super.onHalfClose();
+            } catch (InvalidRequestException rejected) {
+                fail(Problem.of(rejected.error()));
+            } catch (RuntimeException bug) {
+                log.error(
+                        "event=call_failed method={}",
+                        call.getMethodDescriptor().getFullMethodName(),
+                        bug);
+                fail(Problem.internal(true));
+            }
+        }
+
+        @Override
+        public void onComplete() {
+            admission.release(reservedBytes);
+            call.releaseMemory();
+            super.onComplete();
+        }
+
+        @Override
+        public void onCancel() {
+            admission.release(reservedBytes);
+            call.releaseMemory();
+            super.onCancel();
+        }
+
+        /**
+         * Enforces the size limits. A compressed message is inflated here, up to the limit; others are already
+         * buffered.
+         */
+        private InputStream enforceSizeLimit(InputStream message) {
+            try {
+                if (message instanceof KnownLength) {
+                    admit(message.available());
+                    return message;
+                }
+                byte[] bytes = message.readNBytes(RpcLimits.MESSAGE_BYTES + 1);
+                admit(bytes.length);
+                return new ByteArrayInputStream(bytes);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private void admit(int size) {
+            if (size > RpcLimits.MESSAGE_BYTES) {
+                throw RequestRules.limitExceeded(
+                        Reason.BODY_TOO_LARGE, "request", size, "bytes", RpcLimits.MESSAGE_BYTES);
+            }
+            if (!admission.tryReserveBytes(size)) {
+                throw new InvalidRequest(Reason.OVERLOADED, "", "", "", OVERLOADED_MESSAGE).toException();
+            }
+            reservedBytes += size;
+        }
+
+        private void fail(Problem problem) {
+            refused = true;
+            refuse(call, problem);
+        }
+    }
+
+    private static final String OVERLOADED_MESSAGE =
+            "this node has too many request bytes in flight; nothing was applied, try again later";
+
+    private static InvalidRequest invalid(String message) {
+        return new InvalidRequest(Reason.INVALID_BODY, "request", "", "", message);
+    }
+}

@@ -1,0 +1,154 @@
+package io.kvcluster.node.rpc.grpc;
+
+import io.grpc.Server;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.kvcluster.node.command.CommandHandler;
+import io.kvcluster.node.rpc.AdmissionControl;
+import io.kvcluster.node.rpc.Deadlines;
+import io.kvcluster.node.rpc.ListenAddresses;
+import io.kvcluster.node.rpc.RepairAccess;
+import io.kvcluster.node.rpc.ResponseMemory;
+import io.kvcluster.node.rpc.RpcBackend;
+import io.kvcluster.node.rpc.RpcLimits;
+import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.seams.EventLoops;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The gRPC server for clients: KvService, ClusterService, RepairService, RelayService, grpc.health.v1 and reflection.
+ */
+public final class GrpcApiServer {
+    private record Listener(Server server, GrpcSessions sessions) {}
+
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final GrpcHealth health;
+    private final AdmissionControl admission;
+    private final ResponseMemory responses;
+    private final GrpcConnections connections;
+    private final GrpcRelay relay;
+    private final EventLoops eventLoops;
+    private final Clock clock;
+
+    private GrpcApiServer(EventLoops eventLoops, RpcBackend backend, Clock clock, RpcLimits limits) {
+        this.health = new GrpcHealth(backend.health());
+        this.admission = new AdmissionControl(limits);
+        this.responses = new ResponseMemory(limits.grpcResponseBytes(), clock);
+        this.connections = new GrpcConnections(responses);
+        this.relay = new GrpcRelay(
+                backend.cluster(),
+                new MemberChannels(eventLoops, this::port),
+                eventLoops.group().next());
+        this.eventLoops = eventLoops;
+        this.clock = clock;
+    }
+
+    /**
+     * Starts the server, and returns when it is listening.
+     *
+     * @param eventLoops the loops that serve connections; the caller closes them
+     * @throws IOException if the address cannot be bound
+     */
+    public static GrpcApiServer start(
+            ListenAddresses addresses,
+            EventLoops eventLoops,
+            RpcBackend backend,
+            RepairAccess repairs,
+            Clock clock,
+            RpcLimits limits)
+            throws IOException {
+        GrpcApiServer started = new GrpcApiServer(eventLoops, backend, clock, limits);
+        started.listen(addresses.main(), backend, repairs);
+        if (addresses.leader().isPresent()) {
+            started.listen(addresses.leader().get(), backend.forwardingToLeader(), repairs);
+        }
+        return started;
+    }
+
+    private void listen(InetSocketAddress address, RpcBackend backend, RepairAccess repairs) throws IOException {
+        CommandHandler handler = backend.handler();
+        Deadlines deadlines = new Deadlines(clock);
+        GrpcSessions sessions =
+                new GrpcSessions(admission, connections, handler, deadlines, eventLoops, backend.tracing());
+        AdmissionInterceptor gate = new AdmissionInterceptor(admission, connections);
+        Server server = NettyServerBuilder.forAddress(address)
+                .channelFactory(() -> connections.newServerChannel(eventLoops.serverChannel()))
+                .addTransportFilter(connections)
+                .bossEventLoopGroup(eventLoops.group())
+                .workerEventLoopGroup(eventLoops.group())
+                // Handlers only decode and dispatch, which is cheaper than a handoff to a thread pool.
+                .directExecutor()
+                .addService(sessions.bindInto(
+                        gate.guard(new GrpcKv(handler, backend.keys(), backend.finder(), deadlines).bindService())))
+                .addService(gate.guard(new GrpcCluster(backend.info(), backend.cluster()).bindService()))
+                .addService(gate.guard(new GrpcRepair(repairs).bindService()))
+                .addService(gate.guard(relay.bindService()))
+                .addServices(health.withReflection())
+                .addStreamTracerFactory(new UnsampledHealthChecks())
+                .maxInboundMessageSize(RpcLimits.TRANSPORT_MESSAGE_BYTES)
+                .maxInboundMetadataSize(RpcLimits.METADATA_BYTES)
+                .maxConcurrentCallsPerConnection(RpcLimits.GRPC_CALLS_PER_CONNECTION)
+                // Clients send a keepalive ping on idle connections every 10 s.
+                .permitKeepAliveTime(5, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .keepAliveTime(30, TimeUnit.SECONDS)
+                .keepAliveTimeout(10, TimeUnit.SECONDS)
+                .build()
+                .start();
+        listeners.add(new Listener(server, sessions));
+    }
+
+    public int port() {
+        return listeners.getFirst().server().getPort();
+    }
+
+    /** Notifies health watchers that the node's health has changed. Thread-safe. */
+    public void healthChanged() {
+        health.refresh();
+    }
+
+    /** Returns the number of in-flight requests. Thread-safe. */
+    public int inFlightRequests() {
+        return admission.inFlightRequests();
+    }
+
+    /**
+     * Returns the number of requests rejected by admission control or the response memory limit since startup.
+     * Thread-safe.
+     */
+    public long overloadRejections() {
+        return admission.rejections() + responses.rejections();
+    }
+
+    /**
+     * Shuts down gracefully. Rejects new requests, blocks for up to the grace period until in-flight requests complete
+     * and clients acknowledge the shutdown, then closes the remaining connections.
+     *
+     * @return true if every request received a response
+     */
+    public boolean stop(Duration grace) throws InterruptedException {
+        long deadlineNanos = clock.nanos() + grace.toNanos();
+        health.close();
+        admission.close();
+        for (Listener listener : listeners) {
+            listener.sessions().close();
+            listener.server().shutdown();
+        }
+        boolean drained = admission.awaitIdle(grace);
+        // A client that has not seen the shutdown yet may have a request in transit. An explicit rejection lets it
+        // retry on another node, whereas a closed connection leaves the outcome unknown. gRPC closes each connection
+        // once its client has acknowledged the shutdown and has no open calls.
+        for (Listener listener : listeners) {
+            drained &= listener.server()
+                    .awaitTermination(Math.max(0, deadlineNanos - clock.nanos()), TimeUnit.NANOSECONDS);
+            listener.server().shutdownNow();
+            listener.server().awaitTermination(5, TimeUnit.SECONDS);
+        }
+        relay.close();
+        return drained;
+    }
+}

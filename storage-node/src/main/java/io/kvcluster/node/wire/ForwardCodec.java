@@ -1,0 +1,97 @@
+package io.kvcluster.node.wire;
+
+import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.proto.kv.Consistency;
+import io.kvcluster.proto.peer.ForwardAnswer;
+import io.kvcluster.proto.peer.ForwardRequest;
+
+/**
+ * Encodes and decodes client operations that are forwarded to a replica, and their responses. The deadline is in the
+ * peer message header.
+ */
+public final class ForwardCodec {
+    private ForwardCodec() {}
+
+    public static ForwardRequest encode(Command command) {
+        ForwardRequest.Builder forward = ForwardRequest.newBuilder();
+        return switch (command) {
+            case Command.Get get -> forward.setGet(RequestCodec.encode(get)).build();
+            case Command.Put put -> forward.setPut(RequestCodec.encode(put)).build();
+            case Command.Delete delete ->
+                forward.setDelete(RequestCodec.encode(delete)).build();
+        };
+    }
+
+    /** Encodes a command for the Raft leader of its partition, regardless of its consistency level. */
+    public static ForwardRequest toLeader(Command command) {
+        ForwardRequest.Builder forward = encode(command).toBuilder();
+        switch (command) {
+            case Command.Get _ -> forward.getGetBuilder().setConsistency(Consistency.STRONG);
+            case Command.Put _ -> forward.getPutBuilder().setConsistency(Consistency.STRONG);
+            case Command.Delete _ -> forward.getDeleteBuilder().setConsistency(Consistency.STRONG);
+        }
+        return forward.build();
+    }
+
+    /**
+     * Decodes a command and marks it as forwarded. It is validated like a client request, because the peer may run a
+     * release with different rules; see {@link #refusal}.
+     *
+     * @param deadlineNanos deadline on the environment's monotonic clock
+     * @throws InvalidRequestException if the operation is invalid
+     */
+    public static Command decode(ForwardRequest forward, long deadlineNanos) {
+        return switch (forward.getOperationCase()) {
+            case GET -> RequestCodec.decode(forward.getGet(), deadlineNanos, true);
+            case PUT -> RequestCodec.decode(forward.getPut(), deadlineNanos, true);
+            case DELETE -> RequestCodec.decode(forward.getDelete(), deadlineNanos, true);
+            case OPERATION_NOT_SET ->
+                throw new InvalidRequest(
+                                Reason.INVALID_OPERATION,
+                                "operation",
+                                "",
+                                "get, put or delete",
+                                "the forwarded request has no supported operation; it must be get, put or delete")
+                        .toException();
+        };
+    }
+
+    /** Returns the outcome for a request that {@link #decode(ForwardRequest, long)} rejected. */
+    public static Outcome refusal(InvalidRequestException refused) {
+        return new Outcome.NotApplied(
+                refused.error().reason(), false, refused.error().message());
+    }
+
+    public static ForwardAnswer encode(Outcome outcome) {
+        ForwardAnswer.Builder answer = ForwardAnswer.newBuilder();
+        return switch (outcome) {
+            case Outcome.Applied applied ->
+                answer.setWritten(ResponseCodec.encode(applied, 0)).build();
+            case Outcome.Read read ->
+                ResponseCodec.newestLiveVersion(read)
+                        .map(shown -> answer.setGot(ResponseCodec.encode(read, shown, 0)))
+                        .orElseGet(() -> answer.setFailure(ResponseCodec.notFound(read, 0)))
+                        .build();
+            case Outcome.NotApplied refused ->
+                answer.setFailure(ResponseCodec.encode(refused)).build();
+            case Outcome.Unknown unknown ->
+                answer.setFailure(ResponseCodec.encode(unknown)).build();
+        };
+    }
+
+    /**
+     * Decodes a response. An unrecognized type yields an unknown outcome, because the operation may have been applied.
+     */
+    public static Outcome decode(ForwardAnswer answer) {
+        return switch (answer.getOutcomeCase()) {
+            case GOT -> ResponseCodec.decode(answer.getGot());
+            case WRITTEN -> ResponseCodec.decode(answer.getWritten());
+            case FAILURE -> ResponseCodec.decode(answer.getFailure());
+            case OUTCOME_NOT_SET ->
+                new Outcome.Unknown(
+                        Reason.INTERNAL, "the coordinator sent a response type that this node does not support");
+        };
+    }
+}

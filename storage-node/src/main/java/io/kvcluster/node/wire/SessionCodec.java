@@ -1,0 +1,88 @@
+package io.kvcluster.node.wire;
+
+import io.kvcluster.node.command.Command;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
+import io.kvcluster.proto.kv.Failure;
+import io.kvcluster.proto.kv.SessionAnswer;
+import io.kvcluster.proto.kv.SessionRequest;
+
+/** Encodes and decodes session messages, which wrap the unary messages with a correlation ID. */
+public final class SessionCodec {
+    private SessionCodec() {}
+
+    /**
+     * @param deadlineNanos deadline on the environment's monotonic clock
+     * @throws InvalidRequestException if the operation is invalid
+     */
+    public static Command decode(SessionRequest request, long deadlineNanos) {
+        return switch (request.getOperationCase()) {
+            case GET -> RequestCodec.decode(request.getGet(), deadlineNanos, false);
+            case PUT -> RequestCodec.decode(request.getPut(), deadlineNanos, false);
+            case DELETE -> RequestCodec.decode(request.getDelete(), deadlineNanos, false);
+            case OPERATION_NOT_SET ->
+                throw new InvalidRequest(
+                                Reason.INVALID_OPERATION,
+                                "operation",
+                                "",
+                                "get, put or delete",
+                                "request " + request.getId() + " has no operation; it must be get, put or delete")
+                        .toException();
+        };
+    }
+
+    /** Returns the size in bytes for admission control: key, value and a fixed overhead. */
+    public static long size(SessionRequest request) {
+        return switch (request.getOperationCase()) {
+            case GET -> REQUEST_BYTES + request.getGet().getKey().size();
+            case PUT ->
+                REQUEST_BYTES
+                        + (long) request.getPut().getKey().size()
+                        + request.getPut().getValue().size();
+            case DELETE -> REQUEST_BYTES + request.getDelete().getKey().size();
+            case OPERATION_NOT_SET -> REQUEST_BYTES;
+        };
+    }
+
+    /** Returns the caller's ring epoch, or 0 for none. */
+    public static long callerEpoch(SessionRequest request) {
+        return switch (request.getOperationCase()) {
+            case GET -> request.getGet().getRingEpoch();
+            case PUT -> request.getPut().getRingEpoch();
+            case DELETE -> request.getDelete().getRingEpoch();
+            case OPERATION_NOT_SET -> 0;
+        };
+    }
+
+    /** @param read true for a get, which is retryable after an unknown outcome */
+    public static SessionAnswer encode(long id, Outcome outcome, long callerEpoch, boolean read) {
+        SessionAnswer.Builder answer = SessionAnswer.newBuilder().setId(id);
+        return switch (outcome) {
+            case Outcome.Applied applied ->
+                answer.setWritten(ResponseCodec.encode(applied, callerEpoch)).build();
+            case Outcome.Read found ->
+                ResponseCodec.newestLiveVersion(found)
+                        .map(shown -> answer.setGot(ResponseCodec.encode(found, shown, callerEpoch)))
+                        .orElseGet(() -> answer.setFailure(ResponseCodec.notFound(found, callerEpoch)))
+                        .build();
+            case Outcome.NotApplied refused ->
+                answer.setFailure(ResponseCodec.encode(refused)).build();
+            case Outcome.Unknown unknown ->
+                answer.setFailure(ResponseCodec.encode(unknown).toBuilder().setRetryable(read))
+                        .build();
+        };
+    }
+
+    public static SessionAnswer refusal(long id, InvalidRequestException refused) {
+        InvalidRequest refusal = refused.error();
+        return SessionAnswer.newBuilder()
+                .setId(id)
+                .setFailure(Failure.newBuilder()
+                        .setReason(Reasons.encode(refusal.reason()))
+                        .setMessage(refusal.message())
+                        .setNotApplied(true))
+                .build();
+    }
+
+    private static final long REQUEST_BYTES = 64;
+}

@@ -1,0 +1,114 @@
+package io.kvcluster.node.peer.clock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.peer.PeerCluster;
+import org.junit.jupiter.api.Test;
+
+/** Peers' rooms of whole clusters whose clocks are wrong. */
+class ClockSkewMonitorTest {
+    private PeerCluster cluster;
+
+    private PeerCluster three() {
+        cluster = new PeerCluster(11).start("a", "b", "c").settled();
+        cluster.world.runForMillis(2_000);
+        return cluster;
+    }
+
+    private ClockReport clock(String node) {
+        return cluster.get(node).room.clockReport();
+    }
+
+    @Test
+    void clocksThatAgreeAreNothingToTell() {
+        three();
+        assertThat(clock("a").skewed()).isFalse();
+        assertThat(Math.abs(clock("a").offsetMillis())).isLessThan(100);
+        assertThat(clock("a").message()).isEmpty();
+        assertThat(cluster.get("a").room.clockSkewReason()).isNull();
+    }
+
+    @Test
+    void aDriftIsToldLongBeforeItStopsAnything() {
+        three().get("a").clock.offsetMillis(1_200);
+        cluster.world.runForMillis(3_000);
+        assertThat(clock("a").offsetMillis()).isBetween(-1_300L, -1_100L);
+        assertThat(clock("b").offsetMillis()).isBetween(1_100L, 1_300L);
+        assertThat(clock("b").message()).contains("differs by");
+        for (String node : new String[] {"a", "b", "c"}) {
+            assertThat(clock(node).skewed()).as(node).isFalse();
+        }
+    }
+
+    @Test
+    void aNodeThatRunsAheadOfTheMajorityIsOutOfStepAndTheOthersAreNot() {
+        three().get("a").clock.offsetMillis(5_000);
+        cluster.world.runForMillis(1_000);
+        assertThat(clock("a").skewed()).isTrue();
+        assertThat(cluster.get("a").room.clockSkewReason()).contains("2 of the 2 other members");
+        assertThat(clock("b").skewed()).isFalse();
+        assertThat(clock("c").skewed()).isFalse();
+    }
+
+    @Test
+    void aNodeThatLagsBehindTheMajorityIsOutOfStepAlthoughItRefusesTheirFrames() {
+        three().get("a").clock.offsetMillis(-5_000);
+        cluster.world.runForMillis(1_500);
+        assertThat(clock("a").skewed()).isTrue();
+        assertThat(clock("b").skewed()).isFalse();
+        assertThat(clock("c").skewed()).isFalse();
+    }
+
+    @Test
+    void itIsInStepAgainByItselfWhenItsClockIsSetRight() {
+        three().get("a").clock.offsetMillis(5_000);
+        cluster.world.runForMillis(1_000);
+        assertThat(clock("a").skewed()).isTrue();
+        cluster.get("a").clock.offsetMillis(0);
+        cluster.world.runForMillis(1_000);
+        assertThat(clock("a").skewed()).isFalse();
+    }
+
+    private long aheadMillis(String node) {
+        return cluster.get(node).time.getAsLong() - cluster.get("b").clock.wallMillis();
+    }
+
+    @Test
+    void theTimeOfStampsStaysNearTheMiddleWhateverAClockSays() {
+        three().get("a").clock.offsetMillis(3_600_000);
+        assertThat(aheadMillis("a")).as("before anybody looked").isBetween(-100L, 100L);
+        cluster.world.runForMillis(1_000);
+        assertThat(aheadMillis("a")).isBetween(400L, 600L);
+        cluster.get("a").clock.offsetMillis(-3_600_000);
+        cluster.world.runForMillis(1_000);
+        assertThat(aheadMillis("a")).isBetween(-600L, -400L);
+        assertThat(aheadMillis("c")).isBetween(-100L, 100L);
+        cluster.get("a").clock.offsetMillis(0);
+        cluster.world.runForMillis(1_000);
+        assertThat(aheadMillis("a")).isBetween(-100L, 100L);
+    }
+
+    @Test
+    void ofThreeThatAllDifferTheMiddleOneGoesOn() {
+        three().get("a").clock.offsetMillis(60_000);
+        cluster.get("c").clock.offsetMillis(-60_000);
+        cluster.world.runForMillis(1_500);
+        assertThat(clock("a").skewed()).isTrue();
+        assertThat(clock("b").skewed()).isFalse();
+        assertThat(clock("c").skewed()).isTrue();
+        cluster.kill("b");
+        cluster.world.runForMillis(8_000);
+        long apart = cluster.get("a").time.getAsLong() - cluster.get("c").time.getAsLong();
+        assertThat(apart).as("both keep the time of the one that is gone").isBetween(800L, 1_200L);
+    }
+
+    @Test
+    void ofTwoNobodyKnowsWhoIsWrong() {
+        cluster = new PeerCluster(12).start("a", "b").settled();
+        cluster.get("a").clock.offsetMillis(5_000);
+        cluster.world.runForMillis(2_000);
+        assertThat(clock("a").skewed()).isFalse();
+        assertThat(clock("b").skewed()).isFalse();
+        assertThat(Math.abs(clock("a").offsetMillis())).isGreaterThan(4_000);
+    }
+}

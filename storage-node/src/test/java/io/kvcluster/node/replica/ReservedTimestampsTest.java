@@ -1,0 +1,151 @@
+package io.kvcluster.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.membership.TestRings;
+import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.storage.MemoryRecordStore;
+import io.kvcluster.node.version.Actor;
+import io.kvcluster.node.version.Hlc;
+import io.kvcluster.node.version.HlcClock;
+import io.kvcluster.ring.Ring;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ReservedTimestampsTest {
+    private static final long FLOOR = Hlc.of(1_000, 0);
+
+    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private final List<String> heard = new ArrayList<>();
+    private final Loop loop = new QueueLoop();
+    private final MemoryRecordStore store = new MemoryRecordStore(loop, FLOOR);
+    private long wallMillis = 1_000;
+    private long observed = FLOOR;
+    private long given = FLOOR;
+    private @Nullable Ring ring = Ring.require(TestRings.first("a", "b", "c"));
+    private final ReservedTimestamps stamps = new ReservedTimestamps(
+            new HlcClock(() -> wallMillis, FLOOR),
+            new Actor(1, 1),
+            store,
+            loop,
+            new Node(),
+            new TimestampSuffix(() -> ring, TestRings.storeId("c")));
+
+    private final class Node implements NodeTime {
+        @Override
+        public long lowerBound() {
+            return observed;
+        }
+
+        @Override
+        public long greatest() {
+            return Math.max(observed, given);
+        }
+
+        @Override
+        public void recordIssued(long stamp) {
+            given = Math.max(given, stamp);
+        }
+
+        @Override
+        public void advancePast(long stamp) {
+            observed = Math.max(observed, stamp);
+        }
+    }
+
+    private final class QueueLoop implements Loop {
+        @Override
+        public boolean offer(Runnable task) {
+            return tasks.add(task);
+        }
+
+        @Override
+        public void post(Runnable task) {
+            tasks.add(task);
+        }
+
+        @Override
+        public Timer schedule(long nanos, Runnable task) {
+            tasks.add(task);
+            return () -> tasks.remove(task);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return true;
+        }
+
+        @Override
+        public int depth() {
+            return tasks.size();
+        }
+    }
+
+    private void runAll() {
+        while (!tasks.isEmpty()) {
+            tasks.poll().run();
+        }
+    }
+
+    @Test
+    void aStampWaitsForTheFirstReservation() {
+        stamps.whenReady(0, () -> heard.add("ready"));
+        assertThat(heard).isEmpty();
+        runAll();
+        assertThat(heard).containsExactly("ready");
+        assertThat(stamps.next(0).orElseThrow().hlc()).isGreaterThan(FLOOR).isLessThanOrEqualTo(store.reservedHlc);
+    }
+
+    @Test
+    void whatLiesBelowTheReservationOfAnEarlierLifeIsPastForGood() {
+        stamps.whenPast(FLOOR, () -> heard.add("past"));
+        assertThat(heard).containsExactly("past");
+    }
+
+    @Test
+    void theClockIsPastForGoodOnlyWhenAReservationAboveIsDurable() {
+        long expiry = Hlc.of(9_000, 0);
+        stamps.whenPast(expiry, () -> heard.add("past with " + (store.reservedHlc > expiry)));
+        assertThat(heard).isEmpty();
+        assertThat(observed)
+                .as("at once, so that no frame from now on says less")
+                .isEqualTo(expiry);
+        runAll();
+        assertThat(heard).containsExactly("past with true");
+        assertThat(stamps.now()).isGreaterThanOrEqualTo(expiry);
+    }
+
+    @Test
+    void aClockThatIsPastForGoodNeedsNoSecondReservation() {
+        long expiry = Hlc.of(9_000, 0);
+        stamps.whenPast(expiry, () -> heard.add("first"));
+        runAll();
+        stamps.whenPast(expiry, () -> heard.add("second"));
+        assertThat(heard).containsExactly("first", "second");
+        assertThat(tasks).isEmpty();
+    }
+
+    @Test
+    void stampsEndWithTheIndexOfTheMemberAndThereIsNoneWithoutOne() {
+        stamps.whenReady(0, () -> heard.add("ready"));
+        runAll();
+        assertThat(stamps.next(0).orElseThrow().hlc() % Hlc.SUFFIXES).isEqualTo(2);
+        ring = Ring.require(TestRings.first("a", "b"));
+        assertThat(stamps.next(0)).isEmpty();
+    }
+
+    @Test
+    void theStampsOfAnotherLoopNeedNotBeExceeded() {
+        stamps.whenReady(0, () -> heard.add("ready"));
+        runAll();
+        long ofTheOther = Hlc.of(1_200, 0);
+        given = ofTheOther;
+        assertThat(stamps.next(0).orElseThrow().hlc()).isLessThan(ofTheOther);
+        assertThat(stamps.now()).as("but time goes on for all").isEqualTo(ofTheOther);
+        observed = ofTheOther;
+        assertThat(stamps.next(0).orElseThrow().hlc()).isGreaterThan(ofTheOther);
+    }
+}

@@ -1,0 +1,53 @@
+package io.kvcluster.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.membership.TestRings;
+import io.kvcluster.node.version.Hlc;
+import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.MemberIndexes;
+import io.kvcluster.ring.Ring;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class TimestampSuffixTest {
+    private @Nullable Ring ring;
+    private final TimestampSuffix ending = new TimestampSuffix(() -> ring, TestRings.storeId("b"));
+
+    private static Ring withIndex(int index) {
+        RingTable first = TestRings.first("a", "b");
+        RingTable.Builder table = TestRings.follow(first);
+        table.setMembers(1, first.getMembers(1).toBuilder().setIndex(index));
+        for (int p = 0; p < table.getPartitionsCount(); p++) {
+            table.setPartitions(
+                    p,
+                    first.getPartitions(p).toBuilder()
+                            .clearReplicas()
+                            .addReplicas(0)
+                            .addReplicas(index));
+        }
+        return Ring.require(TestRings.sealed(table));
+    }
+
+    @Test
+    void isTheIndexAmongTheMembersOfTheRingInUse() {
+        assertThat(ending.current()).isEmpty();
+        ring = withIndex(1);
+        assertThat(ending.current()).hasValue(1);
+        ring = withIndex(1_023);
+        assertThat(ending.current()).as("given up, and joined anew").hasValue(1_023);
+        ring = withIndex(3 * 1_024 + 7);
+        assertThat(ending.current()).hasValue(7);
+    }
+
+    @Test
+    void thereIsNoneForAStoreThatTheRingDoesNotName() {
+        ring = Ring.require(TestRings.first("a", "c"));
+        assertThat(ending.current()).isEmpty();
+    }
+
+    @Test
+    void ringAndStampsCountEndingsAlike() {
+        assertThat(MemberIndexes.TIMESTAMP_SUFFIXES).isEqualTo(Hlc.SUFFIXES);
+    }
+}
