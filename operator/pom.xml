@@ -66,9 +66,9 @@
                     <param>io.kvcluster.operator.cluster.BlockedSpecChanges</param>
                     <param>io.kvcluster.operator.cluster.LostStores</param>
                     <param>io.kvcluster.operator.rollout.Rollout</param>
-                    <param>io.kvcluster.operator.volumes.Claims</param>
+                    <param>io.kvcluster.operator.volumes.Pvcs</param>
                     <param>io.kvcluster.operator.observation.Observation</param>
-                    <param>io.kvcluster.operator.observation.Shape</param>
+                    <param>io.kvcluster.operator.observation.PodLayout</param>
                   </targetClasses>
                   <targetTests>
                     <param>io.kvcluster.operator.cluster.PlannerTest</param>

@@ -99,7 +99,7 @@
                   <targetClasses><param>io.kvcluster.node.storage.*Recover*</param></targetClasses>
                   <targetTests><param>io.kvcluster.node.storage.*Test</param></targetTests>
                   <!-- Real processes and real fsyncs, for each mutant: the others have to find it. -->
-                  <excludedTestClasses><param>io.kvcluster.node.storage.StoreKillTest</param><param>io.kvcluster.node.storage.StorePowerCutTest</param><param>io.kvcluster.node.storage.StoreTwinPropertyTest</param><param>io.kvcluster.node.storage.StoreIndexFilesTest</param><param>io.kvcluster.node.storage.index.MapDbIndexTest</param><param>io.kvcluster.node.storage.HandOverConcurrencyTest</param></excludedTestClasses>
+                  <excludedTestClasses><param>io.kvcluster.node.storage.StoreKillTest</param><param>io.kvcluster.node.storage.StorePowerCutTest</param><param>io.kvcluster.node.storage.StoreTwinPropertyTest</param><param>io.kvcluster.node.storage.StoreIndexFilesTest</param><param>io.kvcluster.node.storage.index.MapDbIndexTest</param><param>io.kvcluster.node.storage.log.HandOverConcurrencyTest</param></excludedTestClasses>
                   <reportsDirectory>${project.build.directory}/mutation/recovery</reportsDirectory>
                 </configuration>
               </execution>

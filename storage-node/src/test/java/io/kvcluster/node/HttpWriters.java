@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Programs that know of the cluster what docs/http.md says: each puts, deletes and gets hot keys at quorum, at any node, over plain HTTP.
+ * Programs that know of the cluster what docs/reference/errors.md says: each puts, deletes and gets hot keys at quorum, at any node, over plain HTTP.
  * What they are told of versions is judged at once.
  */
 final class HttpWriters {

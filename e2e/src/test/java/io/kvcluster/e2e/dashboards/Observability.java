@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** The dashboards and alerts of the chart, read from its files. */
 final class Observability {
     private static final Path CHART = Path.of("../helm/kvcluster");
-    private static final Path DOCUMENT = Path.of("../docs/metrics.md");
+    private static final Path DOCUMENT = Path.of("../docs/reference/metrics.md");
     private static final Pattern METRIC =
             Pattern.compile("\\b(?:kvstore|kvcluster_operator|process|jvm)_[a-z_]*[a-z](?=[^a-z_])");
 

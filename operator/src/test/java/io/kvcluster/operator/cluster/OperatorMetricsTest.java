@@ -77,7 +77,7 @@ class OperatorMetricsTest {
     private static TreeSet<String> documented() throws IOException {
         TreeSet<String> names = new TreeSet<>();
         Matcher row = Pattern.compile("(?m)^\\| `(kvcluster_operator_[a-z_]+)` \\|")
-                .matcher(Files.readString(Path.of("../docs/metrics.md")));
+                .matcher(Files.readString(Path.of("../docs/reference/metrics.md")));
         while (row.find()) {
             names.add(row.group(1).replaceFirst("_total$", ""));
         }

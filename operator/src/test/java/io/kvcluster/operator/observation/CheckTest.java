@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class CheckTest {
     @Test
     void eachCheckIsExplainedToUsers() throws IOException {
-        String page = Files.readString(Path.of("../docs/operator.md"));
+        String page = Files.readString(Path.of("../docs/reference/status.md"));
         assertThat(Check.values())
                 .allSatisfy(check -> assertThat(page)
                         .containsPattern(check == Check.STEP_FAILED ? "…Failed" : "\\b" + check.text() + "\\b"));

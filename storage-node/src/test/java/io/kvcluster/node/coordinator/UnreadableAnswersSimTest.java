@@ -107,7 +107,7 @@ class UnreadableAnswersSimTest {
             assertThat(refused.reason()).isEqualTo(Reason.NOT_ENOUGH_REPLICAS);
             assertThat(refused.message())
                     .isEqualTo("2 of 3 replicas must answer a read at level quorum, "
-                            + "and not enough of the 3 that seem to be up did");
+                            + "and not enough of the 3 that seem to be up did so");
         });
         assertThat(cluster.time.now() - began).isLessThan(1_000 * MILLIS);
     }

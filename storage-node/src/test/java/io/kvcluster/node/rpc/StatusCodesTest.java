@@ -76,7 +76,9 @@ class StatusCodesTest {
 
     @Test
     void theTableOfTheUserGuideSaysTheSame() throws IOException {
-        Path guide = Files.exists(Path.of("docs/http.md")) ? Path.of("docs/http.md") : Path.of("../docs/http.md");
+        Path guide = Files.exists(Path.of("docs/reference/errors.md"))
+                ? Path.of("docs/reference/errors.md")
+                : Path.of("../docs/reference/errors.md");
         Matcher row = Pattern.compile("(?m)^\\| `([A-Z_]+)` \\| (\\d+) \\| ([A-Z_]+) \\|")
                 .matcher(Files.readString(guide));
         Set<Reason> listed = EnumSet.noneOf(Reason.class);

@@ -178,7 +178,7 @@ final class MovingOperator {
         return givingUp.holdsOnlyCopy()
                 || waits.stream()
                         .anyMatch(wait -> wait instanceof RingMachine.MemberWait
-                                && wait.reason().startsWith("is not given up"));
+                                && wait.reason().startsWith("cannot be replaced"));
     }
 
     @Nullable Ring ring() {
@@ -374,7 +374,7 @@ final class MovingOperator {
                         .count();
     }
 
-    /** Heard, and the ring names neither its store nor another one under its name that is not given up. */
+    /** Heard, and the ring names neither its store nor another one under its name that cannot be replaced. */
     private boolean isOutside(Ring now, SimMachine machine, NodeCore core) {
         String storeId = core.store().identity().storeIdText();
         return !machine.gone
@@ -445,22 +445,23 @@ final class MovingOperator {
             case RingMachine.Settled _, RingMachine.Refused _ -> List.of();
         };
         for (RingMachine.Wait wait : waits) {
-            cluster.reachedIf(wait.reason().contains("one at a time"), Mark.BRAKE_ONE_AT_A_TIME);
-            cluster.reachedIf(wait.reason().contains("other replicas are up and sound"), Mark.BRAKE_TOO_FEW_SOUND);
+            cluster.reachedIf(
+                    wait.reason().contains("only one domain is replaced at a time"), Mark.BRAKE_ONE_AT_A_TIME);
+            cluster.reachedIf(wait.reason().contains("other healthy replicas"), Mark.BRAKE_TOO_FEW_SOUND);
         }
     }
 
     private void note(Ring before, Ring made, String step) {
         cluster.trace.say("operator", () -> "epoch " + made.epoch() + ": " + step);
         mark(step, "is copied", Mark.COPIED);
-        mark(step, "arrives", Mark.ARRIVED);
-        mark(step, "is cancelled", Mark.CANCELLED);
-        mark(step, "turns back", Mark.TURNED_BACK);
-        mark(step, "is back", Mark.CAME_BACK);
-        mark(step, "is back and stays", Mark.BACK_AND_STAYS);
+        mark(step, "has completed its move", Mark.ARRIVED);
+        mark(step, "cancels its move", Mark.CANCELLED);
+        mark(step, "starts rolling back its move", Mark.TURNED_BACK);
+        mark(step, "has rolled back its move", Mark.CAME_BACK);
+        mark(step, "has returned and its replacement is cancelled", Mark.BACK_AND_STAYS);
         mark(step, "has joined", Mark.JOINED);
         mark(step, "is drained", Mark.DRAINED);
-        mark(step, "stays after all", Mark.STAYED_AFTER_ALL);
+        mark(step, "is no longer leaving", Mark.STAYED_AFTER_ALL);
         for (Member member : before.members()) {
             if (made.member(member.getStoreId()).isEmpty() && member.getState() == MemberState.REPLACED) {
                 cluster.reached(member.getDiskGone() ? Mark.LOST_DISK_REPLACED : Mark.SILENT_REPLACED_EVERYWHERE);

@@ -169,8 +169,9 @@ class NodeMetricsTest {
     }
 
     private static TreeSet<String> documented() throws IOException {
-        Path docs =
-                Files.exists(Path.of("docs/metrics.md")) ? Path.of("docs/metrics.md") : Path.of("../docs/metrics.md");
+        Path docs = Files.exists(Path.of("docs/reference/metrics.md"))
+                ? Path.of("docs/reference/metrics.md")
+                : Path.of("../docs/reference/metrics.md");
         TreeSet<String> names = new TreeSet<>();
         Matcher row = Pattern.compile("(?m)^\\| `(kvstore_[a-z_]+)` \\|").matcher(Files.readString(docs));
         while (row.find()) {

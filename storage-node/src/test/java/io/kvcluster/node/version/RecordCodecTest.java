@@ -149,8 +149,8 @@ class RecordCodecTest {
                 "11 00 01 000000000000000a 01 0000000000000101 01 08 00|sibling flags 0x08 are not known (byte 21)",
                 "11 00 01 000000000000000a 01 0000000000000101 01 05 01|position of the sibling's actor is 1, at most 0"
                         + " is allowed (byte 22)",
-                "11 00 01 000000000000000a 01 0000000000000101 01 01 00 0000000000000101|sibling stamp is written out"
-                        + " although it is the context's (byte 21)",
+                "11 00 01 000000000000000a 01 0000000000000101 01 01 00 0000000000000101|sibling timestamp is encoded"
+                        + " although it equals the context's (byte 21)",
                 "11 00 01 000000000000000a 01 0000000000000101 01 01 00 0000000000000102|the context must cover each"
                         + " sibling, but [0+257@000000000000000a/1] does not cover 0+258@000000000000000a/1 (byte 0)",
                 "11 00 01 000000000000000a 01 0000000000000101 01 07 00 00|expiry is encoded although it is 0"
