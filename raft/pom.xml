@@ -10,6 +10,24 @@
   <artifactId>raft</artifactId>
   <description>The Raft protocol of one group, without clock, thread, disk or network. Needs the JDK alone.</description>
 
+  <properties>
+    <!-- SourcePatch attaches an agent to the test JVM. -->
+    <argLine>-XX:+EnableDynamicAgentLoading</argLine>
+  </properties>
+  <dependencies>
+    <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy-agent</artifactId><scope>test</scope></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <!-- Shares SourcePatch with the tests of storage-node. -->
+          <execution><id>tests</id><goals><goal>test-jar</goal></goals></execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
   <profiles>
     <profile>
       <id>mutation</id>
@@ -23,7 +41,8 @@
                 <configuration>
                   <targetClasses><param>io.kvcluster.raft.*</param></targetClasses>
                   <targetTests><param>io.kvcluster.raft.*Test</param></targetTests>
-                  <excludedTestClasses><param>io.kvcluster.raft.ArchitectureTest</param></excludedTestClasses>
+                  <!-- RaftFaultTest would replace the mutated class with the original. -->
+                  <excludedTestClasses><param>io.kvcluster.raft.ArchitectureTest</param><param>io.kvcluster.raft.RaftFaultTest</param></excludedTestClasses>
                   <mutationThreshold>85</mutationThreshold>
                   <reportsDirectory>${project.build.directory}/mutation</reportsDirectory>
                 </configuration>

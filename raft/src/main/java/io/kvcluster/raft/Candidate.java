@@ -57,9 +57,7 @@ final class Candidate implements Role {
     }
 
     private Role countVote(String voter, Evidence evidence) {
-        votes.put(
-                voter,
-                state.keeps(Rule.VOTES_OF_REPLICAS_THAT_LOST_RECORDS_PROVE_NOTHING) ? evidence : Evidence.COMPLETE);
+        votes.put(voter, evidence);
         if (!state.isElectedBy(votes)) {
             return this;
         }
@@ -110,10 +108,8 @@ final class Candidate implements Role {
                 Follower.sendVoteResponse(state, from, vote, state.tryGrantVote(from, vote.last()));
                 yield this;
             }
-            case Message.Append _, Message.ConfirmLeader _, Message.StateTransfer _ -> {
-                Role follower = new Follower(state, from).receive(from, message);
-                yield preVote && !state.keeps(Rule.A_LEADER_ENDS_A_PRE_VOTE) ? this : follower;
-            }
+            case Message.Append _, Message.ConfirmLeader _, Message.StateTransfer _ ->
+                new Follower(state, from).receive(from, message);
             case Message.TimeoutNow _ -> preVote ? startElection(state) : this;
             case Message.PreVote _, Message.Appended _, Message.Rejected _, Message.StaleTerm _ -> this;
         };

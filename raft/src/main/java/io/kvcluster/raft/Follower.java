@@ -112,12 +112,8 @@ final class Follower implements Role {
     }
 
     static void sendVoteResponse(RaftState state, String candidate, Message.Vote vote, boolean granted) {
-        Message answer = new Message.VoteResponse(state.term(), granted, state.evidenceFor(vote.last()));
-        if (state.keeps(Rule.VOTE_WHEN_DURABLE)) {
-            state.sendWhenStateIsDurable(candidate, answer);
-        } else {
-            state.send(candidate, answer);
-        }
+        state.sendWhenStateIsDurable(
+                candidate, new Message.VoteResponse(state.term(), granted, state.evidenceFor(vote.last())));
     }
 
     private Follower follow(String from) {
@@ -153,8 +149,8 @@ final class Follower implements Role {
         }
         List<Entry> entries = message.entries().subList(known, message.entries().size());
         appendNewEntries(message.last() - entries.size(), entries);
-        long verified = state.keeps(Rule.COMMIT_WHAT_WAS_VERIFIED) ? message.last() : state.log.lastIndex();
-        state.advanceCommit(Math.min(message.commit(), verified));
+        // Entries beyond this append may still differ from the leader's.
+        state.advanceCommit(Math.min(message.commit(), message.last()));
         sendAppendResponse(from, message);
         return this;
     }
@@ -180,7 +176,7 @@ final class Follower implements Role {
     }
 
     private void sendAppendResponse(String from, Message.Append message) {
-        boolean durable = state.disk.durable() >= message.last() || !state.keeps(Rule.ANSWER_WHEN_DURABLE);
+        boolean durable = state.disk.durable() >= message.last();
         if (message.entries().isEmpty() || durable) {
             long match = durable ? message.last() : state.disk.durable();
             state.sendWhenStateIsDurable(from, appended(match, message.round()));

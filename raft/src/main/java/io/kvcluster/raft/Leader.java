@@ -87,11 +87,7 @@ final class Leader implements Role {
     }
 
     void read(long token) {
-        if (state.keeps(Rule.READ_JOINS_THE_NEXT_ROUND)) {
-            reads.add(token);
-        } else {
-            reads.joinLatest(token);
-        }
+        reads.add(token);
     }
 
     @Override
@@ -109,8 +105,9 @@ final class Leader implements Role {
         confirmers = followers.keySet();
     }
 
+    /** Until its own entry is committed, a leader may not know all that its predecessors committed. */
     boolean mayRead() {
-        return state.commitIndex() >= noOpIndex || !state.keeps(Rule.READ_AFTER_THE_FIRST_ENTRY);
+        return state.commitIndex() >= noOpIndex;
     }
 
     /** Starts a leadership transfer. Proposals are refused until it succeeds or an election timeout passes. */
@@ -337,14 +334,16 @@ final class Leader implements Role {
         state.advanceCommit(committed);
     }
 
+    /** Entries of earlier terms commit only together with one of this term (section 5.4.2 of the paper). */
     private boolean isCommitted(long index) {
         return index > state.commitIndex()
-                && (index >= noOpIndex || !state.keeps(Rule.ONLY_THE_OWN_TERM_COMMITS))
+                && index >= noOpIndex
                 && state.isCommitQuorum(member -> holds(member, index));
     }
 
+    /** The leader counts toward a commit quorum only with entries that are on its disk. */
     private long ownMatchIndex() {
-        return state.keeps(Rule.OWN_COPY_COUNTS_WHEN_DURABLE) ? state.disk.durable() : state.log.lastIndex();
+        return state.disk.durable();
     }
 
     private boolean holds(String member, long index) {
@@ -352,9 +351,8 @@ final class Leader implements Role {
     }
 
     private boolean isConfirmed(long round) {
-        return !state.keeps(Rule.READS_ARE_CONFIRMED)
-                || state.isConfirmQuorum(
-                        member -> member.equals(state.self) || progress(member).confirmedRound() >= round);
+        return state.isConfirmQuorum(
+                member -> member.equals(state.self) || progress(member).confirmedRound() >= round);
     }
 
     private void replicateTo(String member, Progress progress) {

@@ -1,6 +1,5 @@
 package io.kvcluster.raft;
 
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -20,18 +19,8 @@ public final class Raft {
      * @param members the current membership; if it is newer than the stored term, a new term starts
      */
     public Raft(String self, RaftConfig config, RandomGenerator random, RaftMembers members, PersistentState stored) {
-        this(self, config, random, members, stored, EnumSet.noneOf(Rule.class));
-    }
 
-    /** @param broken rules that a test takes away */
-    Raft(
-            String self,
-            RaftConfig config,
-            RandomGenerator random,
-            RaftMembers members,
-            PersistentState stored,
-            Set<Rule> broken) {
-        this.state = new RaftState(self, config, random, members, stored, broken);
+        this.state = new RaftState(self, config, random, members, stored);
         this.role = new Follower(state, null);
         this.reportedTerm = stored.term();
         if (members.epoch() > stored.term().epoch()) {
@@ -126,7 +115,7 @@ public final class Raft {
         boolean later = members.epoch() > state.members.epoch();
         String before = role.leader();
         state.members = members;
-        if (later && state.keeps(Rule.A_RING_BEGINS_A_TERM)) {
+        if (later) {
             state.enterTerm(new Term(members.epoch(), 0));
             become(
                     state.mayCampaign() && isFirstToCampaign(before)
@@ -143,7 +132,7 @@ public final class Raft {
     }
 
     private void receive(String from, Message message) {
-        boolean sameRing = message.term().epoch() == state.members.epoch() || !state.keeps(Rule.A_RING_BEGINS_A_TERM);
+        boolean sameRing = message.term().epoch() == state.members.epoch();
         if (!sameRing || !state.members.isMember(from)) {
             return; // the hosts synchronize their rings separately
         }
@@ -193,11 +182,7 @@ public final class Raft {
                         Message.Appended _,
                         Message.Rejected _,
                         Message.TimeoutNow _,
-                        Message.StaleTerm _ -> {
-                    if (!state.keeps(Rule.ANSWERS_OF_OTHER_TERMS_ARE_DROPPED)) {
-                        become(role.receive(from, message));
-                    }
-                }
+                        Message.StaleTerm _ -> {} // obsolete
             }
             return;
         }

@@ -15,7 +15,6 @@ final class RaftState {
     final RandomGenerator random;
     final EntryLog log;
     final DiskWrites disk;
-    private final Set<Rule> broken;
 
     RaftMembers members;
     long now;
@@ -36,18 +35,12 @@ final class RaftState {
     /** The disk write that persists the current term and vote. */
     private long stateWrite;
 
-    RaftState(
-            String self,
-            RaftConfig config,
-            RandomGenerator random,
-            RaftMembers members,
-            PersistentState stored,
-            Set<Rule> broken) {
+    RaftState(String self, RaftConfig config, RandomGenerator random, RaftMembers members, PersistentState stored) {
         this.self = self;
         this.config = config;
         this.random = random;
         this.members = members;
-        this.broken = broken;
+
         this.term = stored.term();
         this.votedFor = stored.vote();
         this.replicaState = stored.replica();
@@ -56,10 +49,6 @@ final class RaftState {
         this.commitIndex = Math.max(stored.applied(), stored.start().index());
         this.appliedIndex = commitIndex;
         this.disk = new DiskWrites(log.lastIndex());
-    }
-
-    boolean keeps(Rule rule) {
-        return !broken.contains(rule);
     }
 
     // --- term and vote
@@ -89,7 +78,7 @@ final class RaftState {
 
     /** Grants and records this term's vote if the candidate qualifies. */
     boolean tryGrantVote(String candidate, LogPosition last) {
-        boolean free = votedFor == null || votedFor.equals(candidate) || !keeps(Rule.ONE_VOTE_A_TERM);
+        boolean free = votedFor == null || votedFor.equals(candidate);
         if (!free || !mayVoteFor(last)) {
             return false;
         }
@@ -105,7 +94,7 @@ final class RaftState {
      */
     boolean mayVoteFor(LogPosition last) {
         boolean upToDate = last.isUpToDateWith(replicaState.complete() || isLossAccepted() ? log.last() : log.start());
-        return members.isVoter(self) && (upToDate || !keeps(Rule.VOTE_FOR_COMPLETE_LOGS));
+        return members.isVoter(self) && upToDate;
     }
 
     /** How much this replica's vote proves about a candidate with this last position. */
@@ -123,10 +112,7 @@ final class RaftState {
     }
 
     boolean mayCampaign() {
-        return members.isVoter(self)
-                && (replicaState.complete()
-                        || isLossAccepted()
-                        || !keeps(Rule.A_REPLICA_THAT_LOST_RECORDS_DOES_NOT_STAND));
+        return members.isVoter(self) && (replicaState.complete() || isLossAccepted());
     }
 
     Message.ReplicaState replicaState() {
@@ -165,10 +151,7 @@ final class RaftState {
     }
 
     boolean isCommitQuorum(Predicate<String> holds) {
-        if (!keeps(Rule.LEARNERS_COUNT_FOR_NOTHING)
-                && members.learners().stream().anyMatch(holds)) {
-            return true;
-        }
+
         return holdsInEverySet(set -> set.commits(holds));
     }
 
@@ -208,9 +191,6 @@ final class RaftState {
         for (VoterSet each : members.sets()) {
             if (!set.test(each)) {
                 return false;
-            }
-            if (!keeps(Rule.EACH_SET_DECIDES)) {
-                return true;
             }
         }
         return true;

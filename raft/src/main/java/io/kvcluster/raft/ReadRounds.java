@@ -22,15 +22,6 @@ final class ReadRounds {
         nextRound.add(token);
     }
 
-    /** Adds to the round that was begun last, which no read may do. */
-    void joinLatest(long token) {
-        if (inFlight.isEmpty()) {
-            add(token);
-        } else {
-            inFlight.getLast().tokens().add(token);
-        }
-    }
-
     long latest() {
         return latest;
     }

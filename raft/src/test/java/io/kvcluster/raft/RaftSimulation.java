@@ -33,7 +33,6 @@ final class RaftSimulation {
 
     final Random random;
     final RaftConfig config;
-    final Set<Rule> broken;
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(java.util.Comparator.comparingLong(Task::at).thenComparingLong(Task::number));
     /** Of a hundred messages so many are late by as much as ten elections. */
@@ -73,10 +72,9 @@ final class RaftSimulation {
     private int reads;
     private final long seed;
 
-    private RaftSimulation(long seed, Set<Rule> broken, boolean traced) {
+    private RaftSimulation(long seed, boolean traced) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.seed = seed;
-        this.broken = broken;
         this.traced = traced;
         this.config = random.nextInt(3) == 0 ? RESTLESS : CALM;
         this.held = random.nextInt(2) == 0 ? 1 : 6;
@@ -95,13 +93,13 @@ final class RaftSimulation {
         }
     }
 
-    static Result run(long seed, Set<Rule> broken, boolean traced) {
-        return result(new RaftSimulation(seed, broken, traced));
+    static Result run(long seed, boolean traced) {
+        return result(new RaftSimulation(seed, traced));
     }
 
     /** No acknowledged entry may be lost before a forced recovery, and the group has to work after one. */
     static Result runWithUnlimitedLoss(long seed, boolean traced) {
-        RaftSimulation simulation = new RaftSimulation(seed, Set.of(), traced);
+        RaftSimulation simulation = new RaftSimulation(seed, traced);
         simulation.unlimitedLoss = true;
         return result(simulation);
     }

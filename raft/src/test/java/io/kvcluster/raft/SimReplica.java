@@ -60,7 +60,7 @@ final class SimReplica {
         life++;
         log = new TreeMap<>(disk.log);
         applied = disk.stored().applied();
-        raft = new Raft(name, world.config, world.random, members, disk.stored(), world.broken);
+        raft = new Raft(name, world.config, world.random, members, disk.stored());
         int mine = life;
         tick(mine);
     }

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -20,7 +19,6 @@ final class Transcript {
     /** Chance decides nothing here: replicas stand after fixed times. */
     private static final RaftConfig CONFIG = new RaftConfig(10, 2, 0, 3, 100, 400, 4, 1_000, 8, 8, 100);
 
-    private final Set<Rule> broken;
     private final List<String> lines = new ArrayList<>();
     private final Map<String, Raft> replicas = new TreeMap<>();
     private final Map<String, SimDisk> disks = new TreeMap<>();
@@ -28,13 +26,11 @@ final class Transcript {
     private final ArrayDeque<Letter> letters = new ArrayDeque<>();
     private RaftMembers members = new RaftMembers(1, VoterSet.of("a", "b", "c"));
 
-    private Transcript(Set<Rule> broken) {
-        this.broken = broken;
-    }
+    private Transcript() {}
 
     /** @param script may have output in it, which is left out */
-    static List<String> run(List<String> script, Set<Rule> broken) {
-        Transcript transcript = new Transcript(broken);
+    static List<String> run(List<String> script) {
+        Transcript transcript = new Transcript();
         for (String line : script) {
             if (line.startsWith(">")) {
                 transcript.lines.add(line);
@@ -72,7 +68,7 @@ final class Transcript {
         writes.put(name, new ArrayDeque<>());
         replicas.put(
                 name,
-                new Raft(name, CONFIG, new Random(1), members, disks.get(name).stored(), broken));
+                new Raft(name, CONFIG, new Random(1), members, disks.get(name).stored()));
     }
 
     private void ofReplica(String name, String verb, String... words) {

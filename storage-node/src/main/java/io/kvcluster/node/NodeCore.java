@@ -34,10 +34,12 @@ import io.kvcluster.node.repair.RepairConfig;
 import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
 import io.kvcluster.node.repair.RepairManager;
+import io.kvcluster.node.replica.EpochGate;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReplicaEvents;
 import io.kvcluster.node.replica.Replicas;
 import io.kvcluster.node.replica.StoreEventRouter;
+import io.kvcluster.node.replica.TimestampSuffix;
 import io.kvcluster.node.resolver.Resolvers;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
@@ -49,6 +51,7 @@ import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.log.StoreException;
+import io.kvcluster.node.version.Actor;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.resolver.ConflictResolver;
 import io.kvcluster.ring.Ring;
@@ -184,7 +187,7 @@ public final class NodeCore {
         self = localState(identity, ready);
         keeper = new RingKeeper(identity, environment.disk(), ringLoop);
         CorrectedClock time = new CorrectedClock(environment.clock());
-        hlc = new NodeHlc(components.time(time, environment.clock()), records.hlcFloor());
+        hlc = new NodeHlc(time, records.hlcFloor());
         peers = newPeers(world.peers(), time);
         addresses = new AddressBook(self.storeId(), environment.disk(), ringLoop, peers::setTargets);
         members = new Members(self, keeper, peers::reports, addresses::ownAddress, environment.clock());
@@ -192,11 +195,11 @@ public final class NodeCore {
 
         // 3. The data plane. Raft and repair stop if a forced recovery excludes this store.
         policies = new RingPolicies(keeper::current);
-        replicas = newReplicas(records, findings, components);
+        replicas = newReplicas(records, findings);
         NodeContext unlessExcluded = node.withRings(keeper::currentUnlessExcluded);
-        groups = newGroups(unlessExcluded, components);
+        groups = newGroups(unlessExcluded);
         repair = components.repair(repairSetup(unlessExcluded), listeners.repair());
-        coordination = components.coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
+        coordination = new Coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
         clients = new ExclusionGate(settings.name(), keeper, coordination);
 
         // 4. The handlers of peer requests.
@@ -231,24 +234,23 @@ public final class NodeCore {
                         loops));
     }
 
-    private List<PartitionReplica> newReplicas(
-            RecordStore records, StoreEventRouter findings, NodeComponents components) {
+    private List<PartitionReplica> newReplicas(RecordStore records, StoreEventRouter findings) {
+        // Each incarnation is a new actor, so that no dot is reused after a crash.
+        Actor actor = new Actor(store.identity().storeId(), store.identity().incarnation());
         Replicas.Shared shared = new Replicas.Shared(
-                components.actor(store.identity()),
+                actor,
                 records,
                 findings,
-                components.gate(keeper::current, self.storeId()),
+                new EpochGate(keeper::current, self.storeId()),
                 policies,
                 hlc::newClock,
                 hlc,
-                components.ending(keeper::current, self.storeId()),
-                listeners.replicas(),
-                components.showsDurableOnly(),
-                components::keeps);
+                new TimestampSuffix(keeper::current, self.storeId()),
+                listeners.replicas());
         return Replicas.of(settings.store().partitions(), loops, shared);
     }
 
-    private RaftGroups newGroups(NodeContext node, NodeComponents components) {
+    private RaftGroups newGroups(NodeContext node) {
         RaftGroups.Setup setup = new RaftGroups.Setup(
                 node,
                 policies,
@@ -256,7 +258,7 @@ public final class NodeCore {
                 new RaftGroups.Storage(store.raftLog(), store::space, store::headroomBytes),
                 new RaftGroups.Callbacks(this::startStateTransfer, this::resolveFence, this::requireRaftSupport),
                 () -> environment.newRandom("groups"),
-                components.groups(settings.groups()));
+                settings.groups());
         return new RaftGroups(setup, listeners.groups());
     }
 

@@ -17,12 +17,10 @@ import java.util.List;
 /** Serves the fence requests of a leader that promotes a key. */
 final class FenceRequests {
     private final List<PartitionReplica> replicas;
-    private final GroupSettings settings;
 
     /** @param replicas by partition */
-    FenceRequests(List<PartitionReplica> replicas, GroupSettings settings) {
+    FenceRequests(List<PartitionReplica> replicas) {
         this.replicas = replicas;
-        this.settings = settings;
     }
 
     void serve(PeerRequest request) throws MalformedMessageException {
@@ -49,10 +47,6 @@ final class FenceRequests {
                 request.reject(why);
             }
         };
-        if (settings.keeps(GroupRule.ANSWER_BEHIND_THE_FENCE)) {
-            copy.fence(key, request.epoch(), leader);
-        } else {
-            copy.read(key, leader);
-        }
+        copy.fence(key, request.epoch(), leader);
     }
 }

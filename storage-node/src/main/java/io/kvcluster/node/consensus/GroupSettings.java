@@ -2,7 +2,6 @@ package io.kvcluster.node.consensus;
 
 import io.kvcluster.raft.Event;
 import io.kvcluster.raft.RaftConfig;
-import java.util.Set;
 
 /**
  * Timeouts and memory limits of the Raft groups.
@@ -13,15 +12,13 @@ import java.util.Set;
  * @param maxRetainedBytes entry bytes that a group retains for a reachable but lagging replica, which gets a state transfer
  *     beyond that
  * @param memoryBytes the node's memory budget for the entries of all groups
- * @param broken rules that a test takes away
  */
 public record GroupSettings(
         RaftConfig raft,
         int minRetainedBytes,
         int retainedBytesForUnreachable,
         int maxRetainedBytes,
-        long memoryBytes,
-        Set<GroupRule> broken) {
+        long memoryBytes) {
     static final long TICK_MILLIS = 50;
 
     /**
@@ -31,16 +28,7 @@ public record GroupSettings(
     private static final RaftConfig RAFT =
             RaftConfig.DEFAULT.withElectionSpread(3, 1).withRetainedEntries(Integer.MAX_VALUE);
 
-    public static final GroupSettings DEFAULT =
-            new GroupSettings(RAFT, 16 << 10, 256 << 10, 16 << 20, 40L << 20, Set.of());
-
-    public GroupSettings {
-        broken = Set.copyOf(broken);
-    }
-
-    boolean keeps(GroupRule rule) {
-        return !broken.contains(rule);
-    }
+    public static final GroupSettings DEFAULT = new GroupSettings(RAFT, 16 << 10, 256 << 10, 16 << 20, 40L << 20);
 
     /** The members that compaction may leave behind when a group retains this many bytes. */
     Event.LeftBehind leftBehindAt(long bytes) {
@@ -51,22 +39,15 @@ public record GroupSettings(
     }
 
     public GroupSettings withRetention(int few, int bytes, int most) {
-        return new GroupSettings(raft, few, bytes, most, memoryBytes, broken);
+        return new GroupSettings(raft, few, bytes, most, memoryBytes);
     }
 
     public GroupSettings withMemory(long bytes) {
-        return new GroupSettings(raft, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, bytes, broken);
+        return new GroupSettings(raft, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, bytes);
     }
 
     public GroupSettings withElectionTimeout(long millis) {
         RaftConfig timed = raft.withElectionTicks((int) Math.ceilDiv(millis, TICK_MILLIS));
-        return new GroupSettings(
-                timed, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, memoryBytes, broken);
-    }
-
-    /** Without a rule: for tests. */
-    public GroupSettings without(GroupRule rule) {
-        return new GroupSettings(
-                raft, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, memoryBytes, Set.of(rule));
+        return new GroupSettings(timed, minRetainedBytes, retainedBytesForUnreachable, maxRetainedBytes, memoryBytes);
     }
 }

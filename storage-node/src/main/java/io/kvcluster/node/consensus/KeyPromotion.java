@@ -102,13 +102,12 @@ final class KeyPromotion {
         reservedBytes = bytes;
         context.memory().charge(bytes, 0);
         replica.stateMachine().beginPromotion(key, this);
+        // During a move, the holders include the target replicas, which must be fenced too.
         ring.holders(partition).stream().filter(this::needsFence).forEach(this::requestFence);
     }
 
     private boolean needsFence(Member member) {
-        boolean counts = context.keeps(GroupRule.FENCE_BOTH_SETS)
-                || ring.replicas(partition).contains(member);
-        return member.getStoreId().equals(context.storeId()) || (counts && !localOnly);
+        return member.getStoreId().equals(context.storeId()) || !localOnly;
     }
 
     private void requestFence(Member member) {
@@ -224,8 +223,9 @@ final class KeyPromotion {
         replica.stateMachine().endPromotion(key, this);
     }
 
+    /** Responses from an earlier term are unusable: another leader may have promoted and changed the key since. */
     private boolean isCurrent() {
-        boolean sameTerm = replica.term().equals(term) || !context.keeps(GroupRule.TAKE_OVER_IN_ONE_TERM);
+        boolean sameTerm = replica.term().equals(term);
         if (!finished && !(replica.isLeader() && sameTerm && listener.isWanted())) {
             finish(listener::outdated);
         }
@@ -235,12 +235,11 @@ final class KeyPromotion {
     private boolean isEnough(Predicate<String> chosen) {
         return localOnly
                 || (isEnough(chosen, ring.replicas(partition), ring.read(partition), ring.write(partition))
-                        && (!context.keeps(GroupRule.FENCE_BOTH_SETS)
-                                || isEnough(
-                                        chosen,
-                                        ring.target(partition),
-                                        ring.targetRead(partition),
-                                        ring.targetWrite(partition))));
+                        && isEnough(
+                                chosen,
+                                ring.target(partition),
+                                ring.targetRead(partition),
+                                ring.targetWrite(partition)));
     }
 
     /**
@@ -251,9 +250,7 @@ final class KeyPromotion {
         int needed = Math.max(
                 replicas.size() / 2 + 1,
                 QuorumNeeds.of(replicas.size(), read, write).barrier());
-        if (!context.keeps(GroupRule.FENCE_EACH_QUORUM)) {
-            needed--;
-        }
+
         List<Member> left =
                 replicas.stream().filter(member -> !member.getDiskGone()).toList();
         return left.stream().filter(member -> chosen.test(member.getStoreId())).count()

@@ -86,12 +86,7 @@ final class LeaderExecutor {
             whenTimestampReserved(current, () -> write(write, callback));
             return;
         }
-        if (context.keeps(GroupRule.ANSWER_WHAT_IS_COMMITTED)) {
-            propose(write.key(), record.get(), callback, () -> callback.written(record.get()));
-        } else {
-            propose(write.key(), record.get(), callback, () -> {});
-            callback.written(record.get());
-        }
+        propose(write.key(), record.get(), callback, () -> callback.written(record.get()));
     }
 
     /** Returns false if the operation has timed out or was refused by this call. */
@@ -149,13 +144,7 @@ final class LeaderExecutor {
      * leadership check, or evaluate the write again.
      */
     private void confirmMismatch(Write write, Condition condition, Callback callback) {
-        if (!context.keeps(GroupRule.CONFIRM_A_MISMATCH)) {
-            RecordMeta current = requireOwned(write.key(), callback, () -> tryWrite(write, callback));
-            if (current != null) {
-                callback.mismatch(version(current));
-            }
-            return;
-        }
+
         afterReadIndex(
                 callback,
                 () -> whenPromotionCommitted(write.key(), callback, () -> tryWrite(write, callback), () -> {
@@ -202,10 +191,7 @@ final class LeaderExecutor {
      */
     private void whenPromotionCommitted(Key key, Callback callback, Runnable retry, Runnable now) {
         RaftEntry latest = replica.newest(key);
-        if (!context.keeps(GroupRule.READ_AFTER_THE_TAKE_OVER)
-                || latest == null
-                || replica.newestCommitted(key) != null
-                || isStoredAsOwned(key)) {
+        if (latest == null || replica.newestCommitted(key) != null || isStoredAsOwned(key)) {
             now.run();
         } else {
             replica.whenCommitted(latest.index, callback::isAbandoned, () -> replica.run(retry));
@@ -366,8 +352,7 @@ final class LeaderExecutor {
             callback.refused(LeaderRefusal.NOT_THE_LEADER);
             return null;
         }
-        RaftEntry entry =
-                context.keeps(GroupRule.JUDGE_BY_THE_WHOLE_LOG) ? replica.newest(key) : replica.newestCommitted(key);
+        RaftEntry entry = replica.newest(key);
         if (entry != null) {
             if (!entry.isRelease || isOnlyWriter()) {
                 return entry.meta();

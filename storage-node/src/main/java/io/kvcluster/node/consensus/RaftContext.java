@@ -30,8 +30,4 @@ record RaftContext(
         GroupEvents events,
         ReplicationDelays delays,
         LeadershipChecks confirmations,
-        FollowedLeaders followed) {
-    boolean keeps(GroupRule rule) {
-        return settings.keeps(rule);
-    }
-}
+        FollowedLeaders followed) {}

@@ -174,8 +174,7 @@ public final class RaftGroups implements GroupLeaders {
                                 request.storeId(),
                                 request.message().getGroupMessage()));
         table.registerNodeService(BodyCase.CONFIRM_REQUEST, followed::serve);
-        table.registerPartitionService(
-                BodyCase.FENCE_REQUEST, new FenceRequests(setup.replicas(), setup.settings())::serve);
+        table.registerPartitionService(BodyCase.FENCE_REQUEST, new FenceRequests(setup.replicas())::serve);
     }
 
     /**

@@ -49,11 +49,7 @@ public final class Coordination {
     }
 
     public Coordination(Setup setup, OperationEvents events) {
-        this(setup, events, Quorum::of);
-    }
 
-    /** @param rule what levels mean; tests take parts of it away */
-    Coordination(Setup setup, OperationEvents events, Quorum.Rule rule) {
         ReplicaSet.NodeServices node = new ReplicaSet.NodeServices(
                 setup.nodeName(),
                 setup.node().storeId(),
@@ -64,7 +60,6 @@ public final class Coordination {
                 new RecordContexts(setup.node().rings(), setup.hlc()::current),
                 events,
                 setup.settings(),
-                rule,
                 setup.missed(),
                 new CurrentRing(setup.node().rings()));
         ListingBarrier barrier = new ListingBarrier(setup);

@@ -12,36 +12,6 @@ import io.kvcluster.node.command.ConsistencyLevel;
  * @param writeBack whether a read first makes its result durable on {@link #durableWriteBackQuorum} replicas
  */
 record Quorum(int replicas, int reads, int writes, boolean versionQuery, boolean writeBack) {
-    /** The quorums of a level: {@link Quorum#of}, but in tests that take a rule away to see that it is needed. */
-    interface Rule {
-        /** @param ringReads,ringWrites the ring's quorums for this partition, those of level eventual */
-        Quorum of(ConsistencyLevel level, int replicas, int ringReads, int ringWrites);
-
-        /** The same for those that the partition moves to. */
-        default Quorum target(ConsistencyLevel level, int replicas, int ringReads, int ringWrites) {
-            return of(level, replicas, ringReads, ringWrites);
-        }
-
-        /**
-         * How many of those that the partition moves to must hold the answer of a read.
-         *
-         * @param target what {@link #target} gave
-         * @param asked reads ask them already
-         */
-        default int targetHolders(Quorum target, boolean asked) {
-            return asked ? target.durableWriteBackQuorum() : target.writeBackQuorum();
-        }
-
-        /** A read that meets a fence or an owner goes to the leader, if its level promises what was acknowledged. */
-        default boolean leavesToGroup(Quorum read) {
-            return read.overlaps();
-        }
-
-        /** A write that fences refused may have been in time at another replica: it never ends as not applied. */
-        default boolean doubtsFencedWrites() {
-            return true;
-        }
-    }
 
     Quorum {
         if (reads < 1 || writes < 1 || reads > replicas || writes > replicas) {

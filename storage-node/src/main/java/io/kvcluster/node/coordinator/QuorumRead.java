@@ -187,7 +187,7 @@ final class QuorumRead extends Operation implements ReplicaRound.Request {
         if (isFinished()) {
             return;
         }
-        if (response.ownership().requiresLeader() && replicaSet.node().rule().leavesToGroup(quorums.queried())) {
+        if (response.ownership().requiresLeader() && quorums.queried().overlaps()) {
             redirectToLeader(); // a committed write may be only in the Raft logs, which this read does not see
             return;
         }

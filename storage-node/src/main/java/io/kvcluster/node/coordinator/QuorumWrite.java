@@ -171,11 +171,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
         }
         if (!isQuorum(possible) && !queriedLeader) {
             queriedLeader = true;
-            if (replicaSet.node().rule().doubtsFencedWrites()) {
-                execution.readFromLeader(this::resolveAfterPromotion);
-            } else {
-                finish(notApplied(Refusal.OWNED));
-            }
+            execution.readFromLeader(this::resolveAfterPromotion);
         }
     }
 

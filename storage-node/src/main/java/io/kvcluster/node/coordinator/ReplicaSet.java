@@ -46,7 +46,7 @@ record ReplicaSet(
             Contexts contexts,
             OperationEvents events,
             OperationSettings settings,
-            Quorum.Rule rule,
+
             MissedWrites missed,
             CurrentRing rings) {}
 
@@ -82,19 +82,16 @@ record ReplicaSet(
     JointQuorum quorums(ConsistencyLevel level) {
         // In single-leader mode one follower suffices, because it applies writes in the leader's order.
         int read = ring.hasSingleLeader(partition) ? 1 : ring.read(partition);
-        Quorum old = node.rule().of(level, ring.replicas(partition).size(), read, ring.write(partition));
+        Quorum source = Quorum.of(level, ring.replicas(partition).size(), read, ring.write(partition));
         if (!ring.moves(partition)) {
-            return new JointQuorum(old, old, old, old.durableWriteBackQuorum(), old.durableWriteBackQuorum());
+            return new JointQuorum(
+                    source, source, source, source.durableWriteBackQuorum(), source.durableWriteBackQuorum());
         }
-        Quorum target = node.rule()
-                .target(level, ring.target(partition).size(), ring.targetRead(partition), ring.targetWrite(partition));
-        boolean asksTarget = readsTarget();
-        return new JointQuorum(
-                old,
-                target,
-                asksTarget ? target : old,
-                asksTarget ? old.writeBackQuorum() : old.durableWriteBackQuorum(),
-                node.rule().targetHolders(target, asksTarget));
+        Quorum target = Quorum.of(
+                level, ring.target(partition).size(), ring.targetRead(partition), ring.targetWrite(partition));
+        return readsTarget()
+                ? new JointQuorum(source, target, target, source.writeBackQuorum(), target.durableWriteBackQuorum())
+                : new JointQuorum(source, target, source, source.durableWriteBackQuorum(), target.writeBackQuorum());
     }
 
     private boolean readsTarget() {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
-/** Entry point of the repair package. Not final, so that tests can disable parts of it to show that they are needed. */
-public class RepairManager {
+/** Entry point of the repair package. */
+public final class RepairManager {
     private final RepairContext setup;
     private final List<PartitionRepair> partitions = new ArrayList<>();
     private final List<RepairScheduler> schedulers = new ArrayList<>();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * partition's last change. The check runs on arrival, and again when the write is durable. A message with a newer epoch
  * than this node's ring waits in the peer layer until that ring arrives.
  */
-public class EpochGate {
+public final class EpochGate {
     private final Supplier<@Nullable Ring> rings;
     private final String storeId;
 

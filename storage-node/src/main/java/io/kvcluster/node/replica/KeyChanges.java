@@ -36,7 +36,7 @@ final class KeyChanges {
     private final TimestampSource timestamps;
     private final PartitionTree tree;
     private final LostDots lostDots;
-    private final boolean showsDurableOnly;
+
     private final BiConsumer<RecordMeta, RecordMeta> replaced;
     private final Map<Key, PendingKey> pending = new HashMap<>();
     /**
@@ -49,16 +49,12 @@ final class KeyChanges {
     /** @param oldest the lowest timestamp in the record that is not durable here */
     private record FailedWrite(KeyRecord record, long oldest) {}
 
-    /**
-     * @param replaced receives a record and the one that durably replaced it
-     * @param showsDurableOnly false in tests that see whether that is missed
-     */
+    /** @param replaced receives a record and the one that durably replaced it */
     KeyChanges(
             ReplicaStorage copy,
             TimestampSource timestamps,
             LostDots lostDots,
-            BiConsumer<RecordMeta, RecordMeta> replaced,
-            boolean showsDurableOnly) {
+            BiConsumer<RecordMeta, RecordMeta> replaced) {
         this.replaced = replaced;
         this.partition = copy.partition();
         this.store = copy.store();
@@ -66,7 +62,6 @@ final class KeyChanges {
         this.tree = copy.tree();
         this.timestamps = timestamps;
         this.lostDots = lostDots;
-        this.showsDurableOnly = showsDurableOnly;
     }
 
     /**
@@ -285,7 +280,7 @@ final class KeyChanges {
     /** Runs the read once the key's currently newest version is durable. */
     void whenDurable(Key key, Runnable read) {
         PendingKey state = pending.get(key);
-        if (state == null || state.loading || !showsDurableOnly) {
+        if (state == null || state.loading) {
             read.run();
         } else {
             state.last.await(read);

@@ -115,8 +115,8 @@ final class KeyScans {
         return new RaftStateMachine.Releasable(keys, page.rows().isEmpty() ? Optional.empty() : next(page));
     }
 
-    /** As {@link RepairableReplica#collect}. @param leavesGroupKeys false in tests that see whether that is missed */
-    Collected collect(Optional<Key> after, int rows, boolean leavesGroupKeys) {
+    /** See {@link RepairableReplica#collect}. */
+    Collected collect(Optional<Key> after, int rows) {
         RecordStore store = copy.store();
         long watermark = store.repairedUpTo(copy.partition());
         int collected = 0;
@@ -128,9 +128,7 @@ final class KeyScans {
             if (meta == null) {
                 return new Collected(collected, Optional.empty());
             }
-            boolean gone = leavesGroupKeys
-                    ? Collectable.isCollectableAt(meta, watermark)
-                    : Collectable.isDeletedBelow(meta, watermark);
+            boolean gone = Collectable.isCollectableAt(meta, watermark);
             if (gone && !changes.isPending(row.key()) && store.removeFromIndex(copy.partition(), row.key(), row.at())) {
                 copy.tree().replaced(row.key(), meta, null);
                 collected++;

@@ -72,18 +72,6 @@ final class OwnershipRules {
         };
     }
 
-    /** What {@link OwnershipRule#MERGE_BEHIND_FENCES} forbids: a quorum's record counts as taken, and is not. */
-    static Change stoppedByFences(KeyRecord incoming, Change change) {
-        return (meta, full) -> {
-            boolean here = meta != null
-                    && meta.ownership() == KeyOwnership.FENCED
-                    && incoming.ownership() == KeyOwnership.LEADERLESS;
-            return here || incoming.ownership() == KeyOwnership.FENCED
-                    ? Decision.Covered.COVERED
-                    : change.decide(meta, full);
-        };
-    }
-
     /**
      * Whether a Raft-owned record replaces a later write that this store coordinated. Keeping that write would change
      * the key outside the Raft log and break compare-and-set. Only the coordinating store reports it, so that it is

@@ -2,7 +2,6 @@ package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.storage.RecordStore;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether one partition's replica may act on a message. Confined to the partition's loop. */
@@ -10,17 +9,11 @@ final class PartitionGate {
     private final int partition;
     private final EpochGate gate;
     private final RecordStore store;
-    private final Predicate<OwnershipRule> ownership;
 
-    PartitionGate(int partition, EpochGate gate, RecordStore store, Predicate<OwnershipRule> ownership) {
+    PartitionGate(int partition, EpochGate gate, RecordStore store) {
         this.partition = partition;
         this.gate = gate;
         this.store = store;
-        this.ownership = ownership;
-    }
-
-    boolean keeps(OwnershipRule rule) {
-        return ownership.test(rule);
     }
 
     boolean isWrittenByLeader() {

@@ -9,7 +9,6 @@ import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +30,7 @@ public final class PartitionReplica {
     private final RepairableReplica repair;
     private final RaftStateMachine stateMachine;
 
-    /**
-     * @param actor whose stamps this store gives
-     * @param showsDurableOnly false in tests that see whether that is missed
-     * @param ownership the same, for each rule
-     */
+    /** @param actor the author of the writes that this store coordinates */
     PartitionReplica(
             ReplicaStorage copy,
             Actor actor,
@@ -43,24 +38,17 @@ public final class PartitionReplica {
             MergeRules merging,
             TimestampSource timestamps,
             ReplicaEvents events,
-            LargeReads largeReads,
-            boolean showsDurableOnly,
-            Predicate<OwnershipRule> ownership) {
-        this.gate = new PartitionGate(copy.partition(), gate, copy.store(), ownership);
+            LargeReads largeReads) {
+        this.gate = new PartitionGate(copy.partition(), gate, copy.store());
         this.merging = merging;
         this.timestamps = timestamps;
         this.records = copy.records();
         this.forgotten = new LostDots(actor);
-        this.changes = new KeyChanges(
-                copy,
-                timestamps,
-                forgotten,
-                (before, after) -> {
-                    if (OwnershipRules.discardsLaterWrite(before, after, actor.storeId())) {
-                        events.discardedByOwner();
-                    }
-                },
-                showsDurableOnly);
+        this.changes = new KeyChanges(copy, timestamps, forgotten, (before, after) -> {
+            if (OwnershipRules.discardsLaterWrite(before, after, actor.storeId())) {
+                events.discardedByOwner();
+            }
+        });
         this.reads = new DurableReads(copy, timestamps, largeReads);
         this.lifecycle = new ReplicaLifecycle(copy, actor, changes);
         Promises promises = new Promises(copy.store(), timestamps);
@@ -184,7 +172,7 @@ public final class PartitionReplica {
                 listener.refused(why);
             }
         };
-        if (fromRead && gate.keeps(OwnershipRule.REFUSE_WRITE_BACKS)) {
+        if (fromRead) {
             repairWrites.writeBack(key, incoming, encoded, epoch, pastExpiry);
         } else {
             repairWrites.merge(key, incoming, encoded, epoch, pastExpiry);
@@ -210,9 +198,7 @@ public final class PartitionReplica {
     }
 
     private Change ofQuorum(Key key, Change change) {
-        return gate.keeps(OwnershipRule.REFUSE_WRITES)
-                ? OwnershipRules.guardQuorumWrite(() -> stateMachine.isClaimed(key) || gate.isWrittenByLeader(), change)
-                : change;
+        return OwnershipRules.guardQuorumWrite(() -> stateMachine.isClaimed(key) || gate.isWrittenByLeader(), change);
     }
 
     private @Nullable Refusal checkCanCoordinate(Key key) {

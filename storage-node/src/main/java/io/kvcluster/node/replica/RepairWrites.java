@@ -46,9 +46,7 @@ final class RepairWrites {
         KeyRecord incoming = OwnershipRules.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
         Change change = OwnershipRules.guardRepair(incoming, ofOthers(incoming, encoded));
-        if (!gate.keeps(OwnershipRule.MERGE_BEHIND_FENCES)) {
-            change = OwnershipRules.stoppedByFences(record, change);
-        }
+
         changes.checkEpochAndChange(key, change, new EpochCheckedWrite(gate, epoch, listener));
     }
 

@@ -179,7 +179,7 @@ public final class RepairableReplica {
 
     /** Examines up to {@code rows} keys and removes the tombstones below the watermark. */
     public Collected collect(Optional<Key> after, int rows) {
-        return scans.collect(after, rows, gate.keeps(OwnershipRule.NEVER_COLLECT));
+        return scans.collect(after, rows);
     }
 
     // --- records

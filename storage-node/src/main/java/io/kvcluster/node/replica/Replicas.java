@@ -7,22 +7,17 @@ import io.kvcluster.node.version.ConflictPolicy;
 import io.kvcluster.node.version.HlcClock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Creates a store's replicas: one per partition, with one HLC per loop. */
 public final class Replicas {
     /**
-     * What they share.
+     * The services that all replicas share.
      *
-     * @param actor names this store's stamps
-     * @param findings what the store tells of its copies
-     * @param gate judges under which ring they act
-     * @param clocks a new clock for each call, started above all that the store ever gave
-     * @param time of the whole node
-     * @param suffix of each stamp
-     * @param showsDurableOnly a question that meets a version on its way to the disk waits for it
-     * @param ownership whether a rule is kept
+     * @param actor the author of the writes that this store coordinates
+     * @param clocks creates a clock that starts above every timestamp that the store has issued
+     * @param time the HLC time of the whole node
+     * @param suffix this store's timestamp suffix
      */
     public record Shared(
             Actor actor,
@@ -33,9 +28,7 @@ public final class Replicas {
             Supplier<HlcClock> clocks,
             NodeTime time,
             TimestampSuffix suffix,
-            ReplicaEvents events,
-            boolean showsDurableOnly,
-            Predicate<OwnershipRule> ownership) {}
+            ReplicaEvents events) {}
 
     private Replicas() {}
 
@@ -58,9 +51,7 @@ public final class Replicas {
                     new MergeRules(shared.policies(), ofLoop, shared.events()),
                     ofLoop,
                     shared.events(),
-                    largeReads.get(loop),
-                    shared.showsDurableOnly(),
-                    shared.ownership()));
+                    largeReads.get(loop)));
         }
         return List.copyOf(replicas);
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The suffix of this store's timestamps: its member index modulo {@link Hlc#SUFFIXES} (ADR 24). The ring gives every
  * member a different suffix. Thread-safe.
  */
-public class TimestampSuffix {
+public final class TimestampSuffix {
     private final Supplier<@Nullable Ring> rings;
     private final String storeId;
     private volatile @Nullable Known known;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ClockSkewTest {
     private static final long SECOND = 1_000_000_000;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1, 3, Quorum::of, ConflictPolicy.LAST_WRITER_WINS);
+    private final SimulatedCluster cluster = new SimulatedCluster(1, 3, ConflictPolicy.LAST_WRITER_WINS);
 
     ClockSkewTest() {
         cluster.lossRate = 0;

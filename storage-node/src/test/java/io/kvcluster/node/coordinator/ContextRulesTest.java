@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A context that this cluster cannot have given is the client's mistake, and nothing is applied. */
 class ContextRulesTest {
     private static final Key KEY = Key.of("k");
-    private final SimulatedCluster cluster = new SimulatedCluster(3, 3, Quorum::of, ConflictPolicy.SIBLINGS);
+    private final SimulatedCluster cluster = new SimulatedCluster(3, 3, ConflictPolicy.SIBLINGS);
 
     ContextRulesTest() {
         cluster.lossRate = 0;

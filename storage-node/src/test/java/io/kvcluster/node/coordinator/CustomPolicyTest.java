@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Conflict policy Custom on three nodes: values are words, the resolver gives the union of their letters. */
 class CustomPolicyTest {
     private static final long MILLIS = 1_000_000;
-    private final SimulatedCluster cluster = new SimulatedCluster(5, 3, Quorum::of, ConflictPolicy.SIBLINGS);
+    private final SimulatedCluster cluster = new SimulatedCluster(5, 3, ConflictPolicy.SIBLINGS);
 
     CustomPolicyTest() {
         cluster.lossRate = 0;

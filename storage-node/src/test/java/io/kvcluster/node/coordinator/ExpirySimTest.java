@@ -2,6 +2,7 @@ package io.kvcluster.node.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -23,7 +24,7 @@ class ExpirySimTest {
         int alive = 0;
         int gone = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
-            Run run = new Run(seed, Quorum::of);
+            Run run = new Run(seed);
             assertThat(run.resurrected()).as("seed %d", seed).isEmpty();
             alive += (int) run.reads.stream().filter(Read::found).count();
             gone += (int) run.reads.stream().filter(read -> !read.found()).count();
@@ -34,13 +35,9 @@ class ExpirySimTest {
 
     @Test
     void withoutTheWriteBackAViolationIsFound() {
-        Quorum.Rule noWriteBack = (level, n, r, w) -> {
-            Quorum quorum = Quorum.of(level, n, r, w);
-            return new Quorum(quorum.replicas(), quorum.reads(), quorum.writes(), quorum.versionQuery(), false);
-        };
-        long violations = LongStream.range(0, SEEDS)
-                .filter(seed -> !new Run(seed, noWriteBack).resurrected().isEmpty())
-                .count();
+        long violations = PlantedFault.SKIP_WRITE_BACK.apply(() -> LongStream.range(0, SEEDS)
+                .filter(seed -> !new Run(seed).resurrected().isEmpty())
+                .count());
         assertThat(violations).isPositive();
     }
 
@@ -57,8 +54,8 @@ class ExpirySimTest {
         private int acknowledged = -1;
         private boolean done;
 
-        Run(long seed, Quorum.Rule rule) {
-            cluster = new SimulatedCluster(seed, 3, rule, ConflictPolicy.LAST_WRITER_WINS);
+        Run(long seed) {
+            cluster = new SimulatedCluster(seed, 3, ConflictPolicy.LAST_WRITER_WINS);
             cluster.nodes.forEach(node -> node.clockOffsetMillis = cluster.random.nextInt(1_500));
             put(0);
             for (int reader = 0; reader < READERS; reader++) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ForwardSimTest {
     private static final long MILLIS = 1_000_000;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(5, 4, 3, Quorum::of, ConflictPolicy.LAST_WRITER_WINS);
+    private final SimulatedCluster cluster = new SimulatedCluster(5, 4, 3, ConflictPolicy.LAST_WRITER_WINS);
     private final String key = IntStream.range(0, 1_000)
             .mapToObj(i -> "key-" + i)
             .filter(some -> !cluster.ring.isHolder(

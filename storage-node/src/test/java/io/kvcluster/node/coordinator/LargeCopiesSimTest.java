@@ -23,7 +23,7 @@ class LargeCopiesSimTest {
     private final List<Outcome> outcomes = new ArrayList<>();
 
     private static SimulatedCluster differing(int copies) {
-        SimulatedCluster cluster = new SimulatedCluster(5, copies, copies, Quorum::of, ConflictPolicy.SIBLINGS);
+        SimulatedCluster cluster = new SimulatedCluster(5, copies, copies, ConflictPolicy.SIBLINGS);
         cluster.lossRate = 0;
         for (SimulatedNode node : cluster.nodes) {
             cluster.nodes.forEach(other -> other.cutOff = true);
@@ -131,7 +131,7 @@ class LargeCopiesSimTest {
 
     @Test
     void whatTheCoordinatorHasItselfDoesNotTravel() {
-        SimulatedCluster cluster = new SimulatedCluster(5, 3, 3, Quorum::of, ConflictPolicy.SIBLINGS);
+        SimulatedCluster cluster = new SimulatedCluster(5, 3, 3, ConflictPolicy.SIBLINGS);
         cluster.lossRate = 0;
         List<Outcome> written = new ArrayList<>();
         cluster.submit(

@@ -25,7 +25,7 @@ public class OperationBench {
     private static final int KEYS = 1_000;
     private static final long DEADLINE_NANOS = 10_000_000_000L;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1, 3, Quorum::of, ConflictPolicy.LAST_WRITER_WINS);
+    private final SimulatedCluster cluster = new SimulatedCluster(1, 3, ConflictPolicy.LAST_WRITER_WINS);
     private final byte[] value = new byte[1_024];
     private int next;
 

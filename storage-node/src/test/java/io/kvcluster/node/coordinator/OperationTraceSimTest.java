@@ -20,7 +20,7 @@ class OperationTraceSimTest {
     private final SimulatedCluster cluster = cluster();
 
     private static SimulatedCluster cluster() {
-        SimulatedCluster cluster = new SimulatedCluster(1, 3, Quorum::of, ConflictPolicy.LAST_WRITER_WINS);
+        SimulatedCluster cluster = new SimulatedCluster(1, 3, ConflictPolicy.LAST_WRITER_WINS);
         cluster.lossRate = 0;
         cluster.traced = true;
         return cluster;

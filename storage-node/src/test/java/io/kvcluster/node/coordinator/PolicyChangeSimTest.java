@@ -82,7 +82,7 @@ class PolicyChangeSimTest {
     @Test
     void whatARegisterWriteReplacedStaysReplacedOnAReplicaThatMissedIt() {
         for (long seed = 0; seed < 20; seed++) {
-            SimulatedCluster cluster = new SimulatedCluster(seed, 3, Quorum::of, ConflictPolicy.LAST_WRITER_WINS);
+            SimulatedCluster cluster = new SimulatedCluster(seed, 3, ConflictPolicy.LAST_WRITER_WINS);
             cluster.lossRate = 0;
             var missesTheSecond = cluster.nodes.get(0);
             var missesTheFirst = cluster.nodes.get(2);
@@ -132,7 +132,7 @@ class PolicyChangeSimTest {
         int severalSiblings;
 
         Run(long seed, boolean faults) {
-            cluster = new SimulatedCluster(seed, 3, Quorum::of, ConflictPolicy.LAST_WRITER_WINS);
+            cluster = new SimulatedCluster(seed, 3, ConflictPolicy.LAST_WRITER_WINS);
             cluster.lossRate = faults ? 0.01 : 0;
             newest = cluster.ring;
             recorder = new HistoryRecorder(cluster.time::now, events::add);
@@ -254,7 +254,7 @@ class PolicyChangeSimTest {
         private final Map<String, Outcome> outcomes = new LinkedHashMap<>();
 
         BlindWrites(long seed) {
-            cluster = new SimulatedCluster(seed, 3, Quorum::of, ConflictPolicy.LAST_WRITER_WINS);
+            cluster = new SimulatedCluster(seed, 3, ConflictPolicy.LAST_WRITER_WINS);
             cluster.lossRate = 0;
             cluster.nodes.forEach(node -> node.clockOffsetMillis = cluster.random.nextInt(1_500));
             write("first");

@@ -64,8 +64,7 @@ class ReturningLinkSimTest {
 
     /** The operation's coordinator is the first node. */
     private static final class Run {
-        private final SimulatedCluster cluster =
-                new SimulatedCluster(3, 3, Quorum::of, ConflictPolicy.LAST_WRITER_WINS);
+        private final SimulatedCluster cluster = new SimulatedCluster(3, 3, ConflictPolicy.LAST_WRITER_WINS);
         Outcome outcome;
         long endedMillis;
 

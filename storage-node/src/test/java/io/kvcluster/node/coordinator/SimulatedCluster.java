@@ -57,7 +57,6 @@ final class SimulatedCluster {
     final Random random;
     final List<SimulatedNode> nodes = new ArrayList<>();
     final Ring ring;
-    private final Quorum.Rule rule;
     double lossRate = 0.01;
     /** What becomes of an answer on its way: null for lost. */
     Answers answers = (from, question, answer) -> answer;
@@ -112,14 +111,13 @@ final class SimulatedCluster {
         @Nullable PeerMessage told(SimulatedNode from, PeerMessage question, PeerMessage answer);
     }
 
-    SimulatedCluster(long seed, int size, Quorum.Rule rule, ConflictPolicy policy) {
-        this(seed, size, Math.min(3, size), rule, policy);
+    SimulatedCluster(long seed, int size, ConflictPolicy policy) {
+        this(seed, size, Math.min(3, size), policy);
     }
 
     /** @param copies of each partition */
-    SimulatedCluster(long seed, int size, int copies, Quorum.Rule rule, ConflictPolicy policy) {
+    SimulatedCluster(long seed, int size, int copies, ConflictPolicy policy) {
         this.random = new Random(seed);
-        this.rule = rule;
         this.ring = firstRing(size, copies, policy.equals(ConflictPolicy.SIBLINGS) ? "Siblings" : "LastWriterWins");
         IntStream.range(0, size).forEach(i -> nodes.add(new SimulatedNode(i)));
         nodes.forEach(SimulatedNode::boot);
@@ -228,9 +226,7 @@ final class SimulatedCluster {
                             nodeHlc::newClock,
                             nodeHlc,
                             new TimestampSuffix(() -> current, actor.storeIdText()),
-                            new QuietReplicaEvents(),
-                            true,
-                            _ -> true));
+                            new QuietReplicaEvents()));
             NodeContext context = new NodeContext(storeId(number), clock, () -> current, List.of(loop), peers);
             Coordination made = new Coordination(
                     new Coordination.Setup(
@@ -243,8 +239,7 @@ final class SimulatedCluster {
                             custom,
                             MissedWrites.NONE,
                             GroupLeaders.NONE),
-                    new CountingEvents("node-" + number),
-                    rule);
+                    new CountingEvents("node-" + number));
             coordination = made;
             requests = new RequestTable(new RequestTable.Setup(context, PARTITIONS, () -> {}));
             made.serve(requests);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class UnreadableAnswersSimTest {
     private static final long MILLIS = 1_000_000;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(7, 3, Quorum::of, ConflictPolicy.LAST_WRITER_WINS);
+    private final SimulatedCluster cluster = new SimulatedCluster(7, 3, ConflictPolicy.LAST_WRITER_WINS);
 
     UnreadableAnswersSimTest() {
         cluster.lossRate = 0;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvcluster.node.NodeComponents;
+import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -133,16 +134,8 @@ class RepairSimTest {
     @Test
     void aHintThatIsDroppedIsNoticed() {
         assertThat(equalAfterAPartition(NodeComponents.PRODUCTION)).isTrue();
-        NodeComponents dropsHints = new NodeComponents() {
-            @Override
-            public RepairManager repair(RepairContext setup, RepairEvents events) {
-                return new RepairManager(setup, events) {
-                    @Override
-                    public void storeHint(int partition, Key key, byte[] record, long hlc, String storeId) {}
-                };
-            }
-        };
-        assertThat(equalAfterAPartition(dropsHints)).isFalse();
+        assertThat(PlantedFault.DROP_HINTS.apply(() -> equalAfterAPartition(NodeComponents.PRODUCTION)))
+                .isFalse();
     }
 
     private static boolean equalAfterAPartition(NodeComponents rules) {

@@ -184,9 +184,7 @@ class PartitionReplicaTest {
                 new MergeRules(() -> policy, stamps, events),
                 stamps,
                 events,
-                new LargeReads(),
-                true,
-                _ -> true);
+                new LargeReads());
     }
 
     private static Ring ring(long epoch) {

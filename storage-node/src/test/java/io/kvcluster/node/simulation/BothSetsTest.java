@@ -15,7 +15,9 @@ class BothSetsTest {
 
     @Test
     void heldByTheOldOnesAloneItIsLost() {
-        assertThat(readBeforeAndAfter(MoveFault.WRITE_BACK_TO_ONE_SET)).containsExactly(List.of("seen"), List.of());
+        assertThat(MoveFault.WRITE_BACK_TO_ONE_SET.planted.apply(
+                        () -> readBeforeAndAfter(MoveFault.WRITE_BACK_TO_ONE_SET)))
+                .containsExactly(List.of("seen"), List.of());
     }
 
     /**

@@ -31,7 +31,7 @@ class ClusterSimTest {
     @ParameterizedTest
     @EnumSource
     void aRuleThatIsTakenAwayIsMissed(SeededFault fault) {
-        assertThat(SimRuns.showsFault(SEEDS, fault::run, WRITE_BACK_SEED))
+        assertThat(fault.planted.apply(() -> SimRuns.showsFault(SEEDS, fault::run, WRITE_BACK_SEED)))
                 .as("one of " + SEEDS + " seeds shows that " + fault + " breaks a promise")
                 .isTrue();
     }

@@ -42,7 +42,9 @@ class DriftingClocksTest {
 
     @Test
     void itIsNoticedWhenStampsFollowTheOwnClock() {
-        assertThatThrownBy(() -> live(DAYS, MoveFault.STAMP_BY_THE_OWN_CLOCK)).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> MoveFault.STAMP_BY_THE_OWN_CLOCK.planted.apply(
+                        () -> live(DAYS, MoveFault.STAMP_BY_THE_OWN_CLOCK)))
+                .isInstanceOf(AssertionError.class);
     }
 
     /** As a cluster does that a fast clock once led away: all stamps, also those on the disks, are an hour ahead. */

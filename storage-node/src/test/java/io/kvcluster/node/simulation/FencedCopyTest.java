@@ -25,7 +25,9 @@ class FencedCopyTest {
 
     @Test
     void withoutTheRuleItLacksAnAcknowledgedWrite() {
-        assertThat(copied(MoveFault.COPY_NOTHING_THAT_IS_FENCED)).isEmpty();
+        assertThat(MoveFault.COPY_NOTHING_THAT_IS_FENCED.planted.apply(
+                        () -> copied(MoveFault.COPY_NOTHING_THAT_IS_FENCED)))
+                .isEmpty();
     }
 
     private static List<String> copied(MoveFault fault) {

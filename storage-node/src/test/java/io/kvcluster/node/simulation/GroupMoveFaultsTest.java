@@ -13,7 +13,8 @@ class GroupMoveFaultsTest {
     @Test
     void aTakeoverFencesTheNewReplicasToo() {
         assertThat(new Move(MoveFault.NONE).readsStaleAfterWriting(false)).isFalse();
-        assertThat(new Move(MoveFault.FENCE_THE_OLD_SET_ONLY).readsStaleAfterWriting(false))
+        assertThat(MoveFault.FENCE_THE_OLD_SET_ONLY.planted.apply(
+                        () -> new Move(MoveFault.FENCE_THE_OLD_SET_ONLY).readsStaleAfterWriting(false)))
                 .isTrue();
     }
 

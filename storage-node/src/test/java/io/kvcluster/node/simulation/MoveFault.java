@@ -1,15 +1,7 @@
 package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeComponents;
-import io.kvcluster.node.command.Refusal;
-import io.kvcluster.node.consensus.GroupRule;
-import io.kvcluster.node.coordinator.Coordination;
-import io.kvcluster.node.coordinator.OperationEvents;
-import io.kvcluster.node.coordinator.WeakenedCoordination;
-import io.kvcluster.node.peer.clock.CorrectedClock;
-import io.kvcluster.node.replica.EpochGate;
-import io.kvcluster.node.replica.OwnershipRule;
-import io.kvcluster.node.seams.Clock;
+import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordsAround;
@@ -24,9 +16,6 @@ import io.kvcluster.ring.change.RingChange;
 import io.kvcluster.ring.change.StoreReport;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The rules of a move, each with one taken away: a simulation that does not notice proves nothing. */
 enum MoveFault {
@@ -101,44 +90,9 @@ enum MoveFault {
             return with(report, Long.MAX_VALUE, report.copies());
         }
     },
-    WRITE_BACK_TO_ONE_SET {
-        @Override
-        NodeComponents rules() {
-            return new NodeComponents() {
-                @Override
-                public Coordination coordination(Coordination.Setup setup, OperationEvents events) {
-                    return WeakenedCoordination.writesBackToOldSetOnly(setup, events);
-                }
-            };
-        }
-    },
-    WRITE_TO_ONE_SET {
-        @Override
-        NodeComponents rules() {
-            return new NodeComponents() {
-                @Override
-                public Coordination coordination(Coordination.Setup setup, OperationEvents events) {
-                    return WeakenedCoordination.acknowledgesByOldSetOnly(setup, events);
-                }
-            };
-        }
-    },
-    ACCEPT_A_STALE_EPOCH {
-        @Override
-        NodeComponents rules() {
-            return new NodeComponents() {
-                @Override
-                public EpochGate gate(Supplier<@Nullable Ring> rings, String storeId) {
-                    return new EpochGate(rings, storeId) {
-                        @Override
-                        public @Nullable Refusal check(int partition, long epoch) {
-                            return super.check(partition, Long.MAX_VALUE);
-                        }
-                    };
-                }
-            };
-        }
-    },
+    WRITE_BACK_TO_ONE_SET(PlantedFault.WRITE_BACK_TO_SOURCE_ONLY),
+    WRITE_TO_ONE_SET(PlantedFault.WRITE_TO_ONE_TARGET),
+    ACCEPT_A_STALE_EPOCH(PlantedFault.ACCEPT_STALE_EPOCH),
     /** A pod of that name said once that it owns nothing. */
     DRAIN_BY_NAME {
         @Override
@@ -147,17 +101,7 @@ enum MoveFault {
         }
     },
     /** Stamps follow the wall clock of their own node, whatever the others' clocks show. */
-    STAMP_BY_THE_OWN_CLOCK {
-        @Override
-        NodeComponents rules() {
-            return new NodeComponents() {
-                @Override
-                public LongSupplier time(CorrectedClock members, Clock own) {
-                    return own::wallMillis;
-                }
-            };
-        }
-    },
+    STAMP_BY_THE_OWN_CLOCK(PlantedFault.USE_UNCORRECTED_CLOCK),
     /** Old replicas go before their group has carried its entries over. */
     LEAVE_A_GROUP_BEHIND {
         @Override
@@ -165,24 +109,25 @@ enum MoveFault {
             return with(report, report.epoch(), report.copies());
         }
     },
-    FENCE_THE_OLD_SET_ONLY {
-        @Override
-        NodeComponents rules() {
-            return GroupFault.without(GroupRule.FENCE_BOTH_SETS);
-        }
-    },
-    COPY_NOTHING_THAT_IS_FENCED {
-        @Override
-        NodeComponents rules() {
-            return GroupFault.without(OwnershipRule.MERGE_BEHIND_FENCES);
-        }
-    },
+    FENCE_THE_OLD_SET_ONLY(PlantedFault.FENCE_SOURCE_ONLY),
+    COPY_NOTHING_THAT_IS_FENCED(PlantedFault.REPAIR_SKIPS_FENCED_KEYS),
     UNKNOWN_IS_DRAINED {
         @Override
         boolean takesForDrained(boolean heard, boolean nameOwnedNothing) {
             return !heard;
         }
     };
+
+    /** The fault's patch of production code, which the caller applies. */
+    final PlantedFault planted;
+
+    MoveFault() {
+        this(PlantedFault.NONE);
+    }
+
+    MoveFault(PlantedFault planted) {
+        this.planted = planted;
+    }
 
     NodeComponents rules() {
         return NodeComponents.PRODUCTION;

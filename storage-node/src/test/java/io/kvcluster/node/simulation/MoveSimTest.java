@@ -43,7 +43,8 @@ class MoveSimTest {
                 "COPY_NOTHING_THAT_IS_FENCED"
             })
     void aRuleThatIsTakenAwayIsMissed(MoveFault fault) {
-        assertThat(SimRuns.showsFault(SEEDS_OF_A_FAULT, seed -> MovingSimulation.run(seed, fault, false)))
+        assertThat(fault.planted.apply(
+                        () -> SimRuns.showsFault(SEEDS_OF_A_FAULT, seed -> MovingSimulation.run(seed, fault, false))))
                 .as("one of " + SEEDS_OF_A_FAULT + " seeds shows that " + fault + " breaks a promise")
                 .isTrue();
     }

@@ -1,6 +1,7 @@
 package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeComponents;
+import io.kvcluster.node.PlantedFault;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -222,26 +223,35 @@ final class SimRuns {
 
     /** Of each rule that is taken away: how many seeds show that a promise is broken. */
     private static boolean faults(Kind kind, long seeds, String only) {
-        Map<String, LongFunction<Simulation.Result>> faults = new LinkedHashMap<>();
+        record Faulty(PlantedFault planted, LongFunction<Simulation.Result> run) {}
+        Map<String, Faulty> faults = new LinkedHashMap<>();
         switch (kind) {
-            case STILL -> Stream.of(SeededFault.values()).forEach(fault -> faults.put(fault.name(), fault::run));
-            case GROUPS -> Stream.of(GroupFault.values()).forEach(fault -> faults.put(fault.name(), fault::run));
+            case STILL ->
+                Stream.of(SeededFault.values())
+                        .forEach(fault -> faults.put(fault.name(), new Faulty(fault.planted, fault::run)));
+            case GROUPS ->
+                Stream.of(GroupFault.values())
+                        .forEach(fault -> faults.put(fault.name(), new Faulty(fault.planted, fault::run)));
             case MOVING_GROUPS ->
                 MoveFault.ofGroups()
-                        .forEach(fault -> faults.put(fault.name(), seed -> fault.runUnder(Policy.GROUPS, seed)));
+                        .forEach(fault -> faults.put(
+                                fault.name(), new Faulty(fault.planted, seed -> fault.runUnder(Policy.GROUPS, seed))));
             case MODES ->
                 MoveFault.ofModes()
-                        .forEach(fault -> faults.put(fault.name(), seed -> fault.runUnder(Policy.MODES, seed)));
+                        .forEach(fault -> faults.put(
+                                fault.name(), new Faulty(fault.planted, seed -> fault.runUnder(Policy.MODES, seed))));
             case RECOVERY -> throw new IllegalArgumentException("RECOVERY has no planted faults; use SEEDS or SEED");
             case MOVING ->
                 Stream.of(MoveFault.values())
                         .filter(fault ->
                                 fault != MoveFault.NONE && !MoveFault.ofGroups().contains(fault))
-                        .forEach(fault -> faults.put(fault.name(), seed -> MovingSimulation.run(seed, fault, false)));
+                        .forEach(fault -> faults.put(
+                                fault.name(),
+                                new Faulty(fault.planted, seed -> MovingSimulation.run(seed, fault, false))));
         }
         faults.keySet().removeIf(name -> !only.isEmpty() && !name.equals(only));
-        faults.forEach((name, run) -> {
-            SimRuns runs = of(kind, FIRST_SEED, seeds, run, _ -> {});
+        faults.forEach((name, faulty) -> {
+            SimRuns runs = faulty.planted().apply(() -> of(kind, FIRST_SEED, seeds, faulty.run(), _ -> {}));
             List<Simulation.Result> caught = runs.failures().stream()
                     .sorted(Comparator.comparing(result -> result.plan().seed()))
                     .toList();

@@ -4,8 +4,8 @@ import static io.kvcluster.node.simulation.StrongScript.applied;
 import static io.kvcluster.node.simulation.StrongScript.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.ConsistencyLevel;
-import io.kvcluster.node.consensus.GroupRule;
 import io.kvcluster.node.consensus.GroupSettings;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,7 +20,7 @@ class TakeoverAcrossTermsTest {
 
     @Test
     void withoutTheRuleItRestoresAnOldValue() {
-        assertThat(valueAfterALateAnswer(GroupSettings.DEFAULT.without(GroupRule.TAKE_OVER_IN_ONE_TERM)))
+        assertThat(PlantedFault.PROMOTE_ACROSS_TERMS.apply(() -> valueAfterALateAnswer(GroupSettings.DEFAULT)))
                 .containsExactly("old");
     }
 

@@ -2,32 +2,19 @@ package io.kvcluster.node.simulation;
 
 import io.kvcluster.node.NodeComponents;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.consensus.GroupSettings;
-import io.kvcluster.node.coordinator.Coordination;
-import io.kvcluster.node.coordinator.OperationEvents;
-import io.kvcluster.node.peer.clock.CorrectedClock;
 import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
 import io.kvcluster.node.repair.RepairManager;
-import io.kvcluster.node.replica.EpochGate;
-import io.kvcluster.node.replica.OwnershipRule;
-import io.kvcluster.node.replica.TimestampSuffix;
-import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.RecordsAround;
 import io.kvcluster.node.storage.Store;
-import io.kvcluster.node.storage.StoreIdentity;
-import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.Sibling;
 import io.kvcluster.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The rules given, with a line in the story for each record that a replica appends, and for its end. Changes nothing. */
 final class WatchedRules implements NodeComponents {
@@ -90,47 +77,7 @@ final class WatchedRules implements NodeComponents {
     }
 
     @Override
-    public Actor actor(StoreIdentity identity) {
-        return rules.actor(identity);
-    }
-
-    @Override
-    public LongSupplier time(CorrectedClock members, Clock own) {
-        return rules.time(members, own);
-    }
-
-    @Override
-    public TimestampSuffix ending(Supplier<@Nullable Ring> rings, String storeId) {
-        return rules.ending(rings, storeId);
-    }
-
-    @Override
-    public boolean showsDurableOnly() {
-        return rules.showsDurableOnly();
-    }
-
-    @Override
-    public boolean keeps(OwnershipRule rule) {
-        return rules.keeps(rule);
-    }
-
-    @Override
-    public GroupSettings groups(GroupSettings designed) {
-        return rules.groups(designed);
-    }
-
-    @Override
     public RepairManager repair(RepairContext setup, RepairEvents events) {
         return rules.repair(setup, events);
-    }
-
-    @Override
-    public EpochGate gate(Supplier<@Nullable Ring> rings, String storeId) {
-        return rules.gate(rings, storeId);
-    }
-
-    @Override
-    public Coordination coordination(Coordination.Setup setup, OperationEvents events) {
-        return rules.coordination(setup, events);
     }
 }

@@ -1,0 +1,120 @@
+package io.kvcluster.node;
+
+import io.kvcluster.testing.SourcePatch;
+import java.util.function.Supplier;
+
+/** Source patches that each break one safety rule of the node. Other tests show that each of them is detected. */
+public enum PlantedFault {
+    NONE(SourcePatch.NONE),
+
+    // --- leaderless replication
+    READ_BEFORE_FSYNC(patch("replica.KeyChanges", "if (state == null || state.loading) {", "if (true) {")),
+    DROP_HINTS(patch("NodeCore", "repair.storeHint(partition, key, record, stamp, storeId);", "")),
+    SHARE_ONE_ACTOR(patch(
+            "NodeCore", "new Actor(store.identity().storeId(), store.identity().incarnation())", "new Actor(1, 1)")),
+    SHARE_ONE_TIMESTAMP_SUFFIX(patch(
+            "replica.TimestampSuffix",
+            "public OptionalInt current() {",
+            "public OptionalInt current() { if (storeId != null) return OptionalInt.of(0);")),
+    USE_UNCORRECTED_CLOCK(patch("NodeCore", "new NodeHlc(time,", "new NodeHlc(environment.clock()::wallMillis,")),
+    SKIP_VERSION_QUERY(patch("coordinator.Quorum", "majority, true, true)", "majority, false, true)")
+            .and(patch("coordinator.Quorum", "replicas, true, true)", "replicas, false, true)"))),
+    SKIP_WRITE_BACK(patch("coordinator.Quorum", "majority, true, true)", "majority, true, false)")
+            .and(patch("coordinator.Quorum", "replicas, true, true)", "replicas, true, false)"))),
+
+    // --- partition moves
+    ACCEPT_STALE_EPOCH(patch("replica.EpochGate", "epoch < ring.changedEpoch(partition)", "false")),
+    WRITE_BACK_TO_SOURCE_ONLY(patch("coordinator.ReplicaSet", "target.durableWriteBackQuorum())", "0)")
+            .and(patch("coordinator.ReplicaSet", "target.writeBackQuorum())", "0)"))),
+    WRITE_TO_ONE_TARGET(
+            patch(
+                    "coordinator.ReplicaSet",
+                    "return readsTarget() ? new JointQuorum(",
+                    "target = new Quorum(target.replicas(), target.reads(), 1, target.versionQuery(), target.writeBack()); return readsTarget() ? new JointQuorum(")),
+    FENCE_SOURCE_ONLY(patch(
+                    "consensus.KeyPromotion",
+                    "|| !localOnly;",
+                    "|| (!localOnly && ring.replicas(partition).contains(member));")
+            .and(patch(
+                    "consensus.KeyPromotion",
+                    "&& isEnough(chosen, ring.target(partition), ring.targetRead(partition), ring.targetWrite(partition))",
+                    ""))),
+    REPAIR_SKIPS_FENCED_KEYS(
+            patch(
+                            "replica.OwnershipRules",
+                            "incoming.equals(KeyRecord.EMPTY);",
+                            "incoming.equals(KeyRecord.EMPTY) || (meta != null && meta.ownership() == KeyOwnership.FENCED && incoming.ownership() == KeyOwnership.LEADERLESS);")
+                    .and(
+                            patch(
+                                    "replica.RepairWrites",
+                                    "Change change = OwnershipRules.guardRepair(incoming, ofOthers(incoming, encoded));",
+                                    "if (record.ownership() == KeyOwnership.FENCED) { listener.durable(); return; } Change change = OwnershipRules.guardRepair(incoming, ofOthers(incoming, encoded));"))),
+
+    // --- key ownership
+    QUORUMS_WRITE_OWNED_KEYS(patch(
+            "replica.PartitionReplica",
+            "return OwnershipRules.guardQuorumWrite(",
+            "return key != null ? change : OwnershipRules.guardQuorumWrite(")),
+    QUORUMS_WRITE_BACK_OWNED_KEYS(patch("replica.PartitionReplica", "if (fromRead) {", "if (false) {")),
+    QUORUMS_READ_OWNED_KEYS(patch("coordinator.QuorumRead", "quorums.queried().overlaps()", "false")),
+    REPORT_FENCED_WRITE_AS_NOT_APPLIED(patch(
+            "coordinator.QuorumWrite",
+            "execution.readFromLeader(this::resolveAfterPromotion);",
+            "finish(notApplied(Refusal.OWNED));")),
+    COLLECT_OWNED_KEYS(patch(
+            "replica.KeyScans",
+            "Collectable.isCollectableAt(meta, watermark)",
+            "Collectable.isDeletedBelow(meta, watermark)")),
+    RESPOND_WITHOUT_FENCE(
+            patch("consensus.FenceRequests", "copy.fence(key, request.epoch(), leader);", "copy.read(key, leader);")),
+    FENCE_TOO_FEW(patch("consensus.KeyPromotion", ".barrier());", ".barrier()) - 1;")),
+    PROMOTE_ACROSS_TERMS(patch("consensus.KeyPromotion", "replica.term().equals(term)", "true")),
+
+    // --- the Raft leader
+    IGNORE_UNCOMMITTED_ENTRIES(patch(
+            "consensus.LeaderExecutor",
+            "RaftEntry entry = replica.newest(key);",
+            "RaftEntry entry = replica.newestCommitted(key);")),
+    ACKNOWLEDGE_BEFORE_COMMIT(patch(
+            "consensus.LeaderExecutor",
+            "callback.written(record.get()));",
+            "callback.written(record.get())); callback.written(record.get());")),
+    READ_BEFORE_PROMOTION_COMMITS(patch(
+            "consensus.LeaderExecutor",
+            "if (latest == null || replica.newestCommitted(key) != null || isStoredAsOwned(key))",
+            "if (key != null)")),
+    REPORT_MISMATCH_WITHOUT_READ_INDEX(patch(
+            "consensus.LeaderExecutor",
+            "confirmMismatch(write, condition, callback);",
+            "callback.mismatch(version(current));")),
+
+    // --- reverts of earlier fixes
+    MOVE_IGNORES_INCOMPLETE_REPLICA(patch(
+            "consensus.RaftReplica",
+            "return !isComplete() || (core.last().index() > 0",
+            "return (core.last().index() > 0")),
+    PROMOTE_ABSENT_KEY_WITHOUT_TIMESTAMP(patch(
+                    "consensus.LeaderExecutor", "return merged.siblings().isEmpty()", "return false")
+            .and(patch("replica.LateWrites", "return held == null || held.siblings().isEmpty();", "return true;"))),
+    KEEP_DELETED_VALUE_BEHIND_FENCE(patch(
+            "replica.RepairWrites",
+            "meta.digest() != digest)",
+            "meta.digest() != digest || !OwnershipRules.isLeaderless(meta))")),
+    LEAVE_DORMANT_REPLICAS_ASLEEP(patch("consensus.RaftReplica", "wakeDormantReplicas();", ""));
+
+    @SuppressWarnings("ImmutableEnumChecker") // SourcePatch is immutable
+    private final SourcePatch patch;
+
+    PlantedFault(SourcePatch patch) {
+        this.patch = patch;
+    }
+
+    /** Runs the task with the fault planted in every node of this JVM. */
+    public <T> T apply(Supplier<T> task) {
+        return patch.apply(task);
+    }
+
+    private static SourcePatch patch(String className, String original, String replacement) {
+        return SourcePatch.replacing("io.kvcluster.node." + className, original, replacement);
+    }
+}
