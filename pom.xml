@@ -167,7 +167,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
-          <configuration><archive><addMavenDescriptor>false</addMavenDescriptor></archive></configuration>
+          <configuration><archive><addMavenDescriptor>false</addMavenDescriptor><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>
         </plugin>
         <plugin>
           <!-- Source jars for the client library and its dependencies, ring and proto. -->
