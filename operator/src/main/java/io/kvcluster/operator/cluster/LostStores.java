@@ -7,7 +7,6 @@ import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
@@ -30,7 +29,7 @@ final class LostStores {
                             Check.STORE_LOST,
                             "Pod/" + member.getName(),
                             why(observation, ring, member),
-                            remedy(member) + "; " + RecoveryRequest.hint(observation)));
+                            remedy(observation, member) + "; " + RecoveryRequest.hint(observation)));
                 }
             }
         }
@@ -48,9 +47,9 @@ final class LostStores {
                 + " partitions each have one live replica fewer, because the empty store does not count";
     }
 
-    private static String remedy(Member member) {
+    private static String remedy(Observation observation, Member member) {
         return "reattach the volume of store " + member.getStoreId() + " to " + member.getName()
-                + "; or, if the data is permanently lost, replace the member: kubectl annotate kvc NAME "
-                + Labels.REPLACE_STORE + "=" + member.getStoreId();
+                + "; or, if the data is permanently lost, replace the member: "
+                + ReplacedStores.replaceCommand(observation, member);
     }
 }

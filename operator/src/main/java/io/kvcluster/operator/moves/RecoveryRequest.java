@@ -67,7 +67,7 @@ public final class RecoveryRequest {
         return "if a majority of the members or of a partition's replicas is permanently lost: " + command(observation);
     }
 
-    private static String command(Observation observation) {
+    static String command(Observation observation) {
         return "kubectl kv recover " + observation.key().name() + " -n "
                 + observation.key().namespace();
     }

@@ -77,12 +77,15 @@ public final class ReplacedStores {
                 member.getName() + " lost store " + member.getStoreId()
                         + " and may have been the leader. With quorums.write 1, acknowledged writes may exist only on that store,"
                         + " so it is not replaced automatically",
-                "restore its volume; or accept the loss with kubectl kv recover "
-                        + observation.key().name()
-                        + ", or with kubectl annotate kvc " + observation.key().name() + " " + Labels.REPLACE_STORE
-                        + "="
-                        + member.getStoreId()));
+                "restore its volume; or accept the loss with " + RecoveryRequest.command(observation) + ", or with "
+                        + replaceCommand(observation, member)));
         return true;
+    }
+
+    /** Returns the command that confirms the loss of the member's store. It overwrites an earlier confirmation. */
+    public static String replaceCommand(Observation observation, Member member) {
+        return "kubectl annotate --overwrite kvc " + observation.key().name() + " -n "
+                + observation.key().namespace() + " " + Labels.REPLACE_STORE + "=" + member.getStoreId();
     }
 
     /** A single leader with write quorum 1 acknowledges writes alone. If another live member leads, that member has them all. */
@@ -142,9 +145,8 @@ public final class ReplacedStores {
                 member.getName()
                         + (otherDisk ? " has a new volume" : " has been down for longer than spec.healing.replaceAfter")
                         + ", but its replacement is delayed because the hourly limit (10% of members, at least one) has been reached",
-                "wait until an hour after the last replacement, or replace this store now: kubectl annotate --overwrite kvc "
-                        + observation.key().name() + " -n " + observation.key().namespace() + " "
-                        + Labels.REPLACE_STORE + "=" + member.getStoreId());
+                "wait until an hour after the last replacement, or replace this store now: "
+                        + replaceCommand(observation, member));
     }
 
     /** Returns the updated replacement-times annotation, or empty if the next ring starts no replacement. */

@@ -193,13 +193,25 @@ class RecoveryTest {
     }
 
     @Test
+    void theStoreLostRemedyIsACompleteCommand() {
+        Stage stage = Stage.settled(THREE);
+        String store = stage.storeOf("demo-1");
+        stage.losesData("demo-1").run();
+
+        assertThat(blocker(stage, "StoreLost").remedy())
+                .contains("kubectl annotate --overwrite kvc demo -n ns kvcluster.io/replace-store=" + store);
+    }
+
+    @Test
     void withWriteOneALostLeaderIsReplacedOnlyByAPerson() {
         for (boolean recover : new boolean[] {true, false}) {
             Stage stage = current(WRITE_ONE);
             String store = stage.storeOf("demo-0");
             assertThat(stage.losesClaim("demo-0").run().ring().epoch()).isEqualTo(1);
             assertThat(blocker(stage, "OnlyCopyLost").remedy())
-                    .contains("kubectl kv recover", "replace-store=" + store);
+                    .contains(
+                            "kubectl kv recover demo -n ns,",
+                            "kubectl annotate --overwrite kvc demo -n ns kvcluster.io/replace-store=" + store);
 
             stage.world.annotate(recover ? Labels.FORCE_RECOVERY : Labels.REPLACE_STORE, recover ? "1" : store);
 
