@@ -19,8 +19,9 @@ final class SurvivorConnection {
     static KvClient open(ConnectionOptions connection) throws InterruptedException {
         long deadline = System.nanoTime() + connection.timeout().toNanos();
         while (true) {
-            KvClient client = connection.open();
+            KvClient client = KvClient.connect(connection.config());
             if (!findsNoRing(client, connection.timeout()) || System.nanoTime() - deadline > 0) {
+                connection.warnAboutUnknownForwards(client);
                 return client;
             }
             client.close();

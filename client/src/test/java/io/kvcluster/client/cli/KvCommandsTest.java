@@ -32,6 +32,22 @@ class KvCommandsTest {
     }
 
     @Test
+    void forwardWarnsAboutAnUnknownMember() {
+        String forward = "--forward=fake-1=" + cluster.seed(1) + ",fake-9=" + cluster.seed(2);
+        String warning = "kv: warning: --forward fake-9=" + cluster.seed(2)
+                + " is ignored because fake-9 is not a member of the ring. Members: fake-0, fake-1, fake-2";
+        String file = directory.resolve("export").toString();
+
+        for (Kv run : List.of(
+                Kv.run("put", server, forward, "k", "v"),
+                Kv.run("export", server, forward, "--consistency=local", file))) {
+            assertThat(run.code()).as(run.err()).isEqualTo(0);
+            assertThat(run.err().lines().filter(line -> line.contains("--forward")))
+                    .containsExactly(warning);
+        }
+    }
+
+    @Test
     void putGetAndDeleteForPeople() {
         Kv put = Kv.run("put", server, "-c", "quorum", "greeting", "hello world");
         assertThat(put.code()).as(put.err()).isEqualTo(0);

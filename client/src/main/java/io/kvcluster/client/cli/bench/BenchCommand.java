@@ -186,6 +186,7 @@ public final class BenchCommand implements Callable<Integer> {
             if (!client.awaitConnected(connection.timeout()) && client.ring().isEmpty()) {
                 throw new IOException(connection.unreachable("no ring", "NO_RING"));
             }
+            connection.warnAboutUnknownForwards(client);
             ServerMetrics.of(servers, client).check();
             Instant started = Instant.now();
             List<BenchRun> runs = new ArrayList<>();

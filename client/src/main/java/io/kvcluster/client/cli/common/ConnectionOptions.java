@@ -5,15 +5,26 @@ import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvClientConfig;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
+import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.Ring;
+import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options for connecting to a cluster. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ConnectionOptions {
+    private static final Duration MAX_RING_WAIT = Duration.ofSeconds(2);
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
     @Option(
             names = {"-s", "--server"},
             split = ",",
@@ -43,7 +54,33 @@ public final class ConnectionOptions {
     }
 
     public KvClient open() {
-        return KvClient.connect(config());
+        KvClient client = KvClient.connect(config());
+        warnAboutUnknownForwards(client);
+        return client;
+    }
+
+    /**
+     * Prints a warning for each {@code --forward} name that is not in the ring. With forwards, waits up to 2 s or half
+     * the timeout for the ring, and prints nothing if it does not arrive.
+     */
+    public void warnAboutUnknownForwards(KvClient client) {
+        if (forwards.isEmpty()) {
+            return;
+        }
+        Duration wait = Collections.min(List.of(MAX_RING_WAIT, timeout.dividedBy(2)));
+        client.awaitRing(wait).ifPresent(this::warnAboutForwardsNotIn);
+    }
+
+    private void warnAboutForwardsNotIn(Ring ring) {
+        List<String> members =
+                ring.members().stream().map(Member::getName).distinct().sorted().toList();
+        PrintWriter err = spec.commandLine().getErr();
+        forwards.forEach((node, address) -> {
+            if (!members.contains(node)) {
+                err.println("kv: warning: --forward " + node + "=" + address + " is ignored because " + node
+                        + " is not a member of the ring. Members: " + String.join(", ", members));
+            }
+        });
     }
 
     public Duration timeout() {
