@@ -14,8 +14,10 @@ import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.client.records.Operations;
+import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,9 +65,8 @@ final class BatchCommand implements Callable<Integer> {
             var _ = client.awaitRing(connection.timeout().dividedBy(2));
             List<BatchOutcome> outcomes = client.conditionalBatch(items, connection.options(consistency.level()));
             print(items, outcomes);
-            if (Deletes.keepsSiblings(client.ring()) && items.stream().anyMatch(BatchItem.Delete.class::isInstance)) {
-                output.error(
-                        "warning: this cluster keeps siblings, so a delete in a batch does not remove existing values. Use kv delete instead");
+            if (items.stream().anyMatch(BatchItem.Delete.class::isInstance)) {
+                warnAboutSiblings(client.ring());
             }
             int worst = outcomes.stream()
                     .filter(each -> each.mismatch().isEmpty() && !(each.outcome() instanceof GetOutcome.NotFound))
@@ -77,6 +78,17 @@ final class BatchCommand implements Callable<Integer> {
                                     .anyMatch(each -> each.mismatch().isPresent())
                     ? exitCodes.negative()
                     : worst;
+        }
+    }
+
+    private void warnAboutSiblings(Optional<Ring> ring) {
+        if (ring.isEmpty()) {
+            output.error(
+                    "warning: the conflict policy is unknown because no ring was received."
+                            + " If this cluster keeps siblings, a delete in a batch does not remove existing values. Use kv delete instead");
+        } else if (Deletes.keepsSiblings(ring)) {
+            output.error(
+                    "warning: this cluster keeps siblings, so a delete in a batch does not remove existing values. Use kv delete instead");
         }
     }
 

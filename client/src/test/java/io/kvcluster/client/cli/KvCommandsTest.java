@@ -235,6 +235,22 @@ class KvCommandsTest {
     }
 
     @Test
+    void batchWarnsAboutDeletesIfTheRingDoesNotArrive() throws IOException {
+        Path deletes = Files.writeString(directory.resolve("deletes"), "{\"op\": \"delete\", \"key\": \"a\"}");
+        Path gets = Files.writeString(directory.resolve("gets"), "{\"op\": \"get\", \"key\": \"a\"}");
+        assertThat(Kv.run("batch", server, deletes.toString()).err()).isEmpty();
+        cluster.useSiblings();
+        assertThat(Kv.run("batch", server, deletes.toString()).err()).contains("warning: this cluster keeps siblings");
+        cluster.nodes().forEach(FakeNode::withholdRing);
+
+        Kv batch = Kv.run("batch", server, deletes.toString());
+
+        assertThat(batch.code()).as(batch.err()).isEqualTo(0);
+        assertThat(batch.err()).contains("warning: the conflict policy is unknown", "Use kv delete instead");
+        assertThat(Kv.run("batch", server, gets.toString()).err()).isEmpty();
+    }
+
+    @Test
     void aBatchComparesAndSets() throws IOException {
         Path file = directory.resolve("ops");
         Files.writeString(file, """
