@@ -45,8 +45,13 @@ public final class LocalMain implements Runnable {
 
     /** Runs one command and returns its exit code. */
     static int run(PrintWriter out, PrintWriter err, String... args) {
-        return new CommandLine(new LocalMain())
-                .setOut(out)
+        CommandLine local = new CommandLine(new LocalMain());
+        String version = version();
+        local.getCommandSpec().version(version);
+        local.getSubcommands()
+                .values()
+                .forEach(command -> command.getCommandSpec().version(version));
+        return local.setOut(out)
                 .setErr(err)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionExceptionHandler((e, commandLine, parsed) -> {
@@ -57,6 +62,12 @@ public final class LocalMain implements Runnable {
                     return CommandLine.ExitCode.SOFTWARE;
                 })
                 .execute(args);
+    }
+
+    /** Reads the version from the jar's manifest, which is absent when running from class files. */
+    private static String version() {
+        String version = LocalMain.class.getPackage().getImplementationVersion();
+        return "kv local " + (version == null ? "(development build)" : version);
     }
 
     @Override

@@ -44,6 +44,14 @@ class LocalMainTest {
     }
 
     @Test
+    void versionIsPrinted() {
+        for (Answer answer : List.of(kvLocal("--version"), kvLocal("status", "--version"))) {
+            assertThat(answer.code()).isZero();
+            assertThat(answer.out()).matches("kv local \\S.*\n");
+        }
+    }
+
+    @Test
     void aPortThatIsNoneIsNamed() {
         Answer answer = kvLocal("up", dir(), "--http-port", "99999", "--node-class-path", "x");
         assertThat(answer.code()).isEqualTo(1);
