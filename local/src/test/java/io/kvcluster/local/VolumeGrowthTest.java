@@ -72,7 +72,7 @@ class VolumeGrowthTest {
                 assertThat(blocker.object()).startsWith("PersistentVolumeClaim/data-c0-");
                 assertThat(blocker.message())
                         .contains(
-                                "it cannot grow from 10Gi to 20Gi",
+                                "failed to resize " + blocker.object() + " from 10Gi to 20Gi",
                                 "storageclass that provisions the pvc must support");
             });
             await().untilAsserted(() -> assertThat(client.v1().events().list().getItems())

@@ -90,7 +90,7 @@ final class EarlierReleaseIT {
     private void strongWaitsForAllMembers() {
         NodeClient.Answer refused = members.node(0).put("seat", "ada", "consistency=strong");
         assertThat(refused.status()).as("%s", refused).isEqualTo(501);
-        assertThat(refused.json().path("detail").asText()).contains("runs an earlier release");
+        assertThat(refused.json().path("detail").asText()).contains("runs an older release");
     }
 
     private void strongClosesTheWayBack() throws IOException, InterruptedException {

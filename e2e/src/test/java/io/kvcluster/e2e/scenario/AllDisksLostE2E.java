@@ -64,7 +64,7 @@ final class AllDisksLostE2E {
         return cluster.has("Available", "False")
                 && blockers.stream()
                         .anyMatch(blocker -> blocker.check().equals("MemberHeld")
-                                && blocker.message().contains("only 0 of 3 members are heard"))
+                                && blocker.message().contains("only 0 of 3 members are reachable"))
                 && blockers.stream()
                         .anyMatch(blocker -> blocker.check().equals("RecoveryAvailable")
                                 && cluster.podNames().stream()

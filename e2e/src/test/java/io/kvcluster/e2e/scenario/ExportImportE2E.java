@@ -60,7 +60,7 @@ final class ExportImportE2E {
                 assertThat(node.get(key, "consistency=quorum").value()).isEqualTo(value));
         cluster.awaitSettled();
         assertThat(run(cluster, "verify", "--replicas", "--acked", acked.toString()))
-                .contains("all there");
+                .contains("all verified");
     }
 
     private static String run(Cluster cluster, String... arguments) throws InterruptedException {

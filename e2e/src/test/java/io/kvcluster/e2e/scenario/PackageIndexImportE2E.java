@@ -88,7 +88,7 @@ final class PackageIndexImportE2E {
         long verifying = System.nanoTime();
         KvCommand verify = KvCommand.start(cluster, "verify", "--acked", acked.toString());
         assertThat(verify.await(LIMIT_SECONDS)).as("%s", verify.output()).isZero();
-        assertThat(verify.output()).contains("all there");
+        assertThat(verify.output()).contains("all verified");
         Results.of("package-index-import", target)
                 .with("records", records)
                 .with("bytes", size(input))

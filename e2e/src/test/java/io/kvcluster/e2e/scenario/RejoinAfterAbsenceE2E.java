@@ -262,7 +262,7 @@ final class RejoinAfterAbsenceE2E {
     private static void assertThatKvSaysSo(Cluster cluster) throws InterruptedException {
         KvCommand repair = KvCommand.start(cluster, "repair", "--full", "--limit", "2m");
         assertThat(repair.await(180)).as("%s", repair.output()).isZero();
-        assertThat(repair.output()).contains("the replicas that answer are equal");
+        assertThat(repair.output()).contains("all responding replicas are equal");
         System.out.println(repair.output());
     }
 

@@ -99,10 +99,10 @@ class DownMembersTest {
     /** The member may be the only one with an acknowledged write, or may still acknowledge writes by itself. */
     @ParameterizedTest
     @CsvSource({
-        "3, 1, 3 are needed to copy from",
-        "3, 2, 3 are needed to copy from",
-        "3, 3, 3 are needed to copy from",
-        "1, 3, 2 of the 3 stores"
+        "3, 1, the copy needs 3 sources",
+        "3, 2, the copy needs 3 sources",
+        "3, 3, the copy needs 3 sources",
+        "1, 3, 2 of 3 required stores"
     })
     void whereReadsAskAllCopiesOrOneOfWritesToAllItIsWaitedFor(int read, int write, String why) {
         Stage stage = Stage.settled("{replicas: 4, partitions: 16, quorums: {read: " + read + ", write: " + write

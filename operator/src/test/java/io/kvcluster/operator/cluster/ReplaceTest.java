@@ -83,7 +83,7 @@ class ReplaceTest {
         stage.losesClaim("demo-1").losesClaim("demo-2").run();
         assertThat(stage.ring().epoch()).isEqualTo(1);
         assertThat(stage.waits()).contains("MemberHeld Pod/demo-1");
-        assertThat(stage.why()).contains("is not given up");
+        assertThat(stage.why()).contains("cannot be replaced");
         assertThat(stage.status().operation().type()).isEqualTo("Replace");
     }
 
@@ -131,7 +131,7 @@ class ReplaceTest {
         stage.losesClaim("demo-1").run();
         assertThat(stage.ring().member(old)).isPresent();
         assertThat(stage.waits()).contains("MemberHeld Pod/demo-1");
-        assertThat(stage.why()).contains("is not given up");
+        assertThat(stage.why()).contains("cannot be replaced");
         assertReplaced(stage.heard("demo-0").run(), old, "demo-1");
     }
 
@@ -144,7 +144,7 @@ class ReplaceTest {
         stage.run();
         assertThat(stage.ring().epoch()).isEqualTo(1);
         assertThat(stage.waits()).contains("MemberHeld Pod/demo-0");
-        assertThat(stage.why()).contains("only 0 of 6 members are heard");
+        assertThat(stage.why()).contains("only 0 of 6 members are reachable");
         assertThat(stage.status().phase()).isEqualTo("Unavailable");
     }
 

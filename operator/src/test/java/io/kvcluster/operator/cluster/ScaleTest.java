@@ -48,7 +48,7 @@ class ScaleTest {
     @Test
     void whoBeginsToHoldPartitionsHasTheRingBeforeTheOthers() {
         Stage stage = Stage.settled(THREE).want(SIX).run();
-        int begun = indexOf(stage, "begins to move");
+        int begun = indexOf(stage, "starts moving");
         List<String> given = stage.done.subList(begun, stage.done.size()).stream()
                 .filter(step -> step.startsWith("push ring epoch"))
                 .limit(2)
@@ -229,7 +229,7 @@ class ScaleTest {
         assertThat(stage.members()).contains("demo-5 NORMAL");
         assertThat(stage.pods()).as("the highest ordinals go, or none").hasSize(6);
         assertThat(stage.waits()).contains("MemberHeld Pod/demo-5");
-        assertThat(stage.why()).contains("is not at full strength").contains("demo-5 is not up and sound");
+        assertThat(stage.why()).contains("is under-replicated").contains("demo-5 is down or has suspect partitions");
         assertSettled(stage.heard("demo-5").run(), 3, 3);
     }
 
@@ -240,7 +240,7 @@ class ScaleTest {
         assertThat(stage.members()).contains("demo-3 LEAVING", "demo-4 LEAVING", "demo-5 LEAVING");
         assertThat(stage.pods()).hasSize(6);
         assertThat(stage.waits()).contains("MemberHeld Pod/demo-5");
-        assertThat(stage.why()).contains("has not proved that it is drained");
+        assertThat(stage.why()).contains("has not confirmed that it is drained");
         assertThat(stage.marks()).isEmpty();
         assertThat(stage.status().operation().type()).isEqualTo("ScaleDown");
     }
