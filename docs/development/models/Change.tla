@@ -1,18 +1,18 @@
 ------------------------------- MODULE Change -------------------------------
-(* One key of one partition that gets another replication factor, or other
-   quorums, or both, while its replicas move: Move.tla with a read and a write
-   quorum of each set. One write, w, is followed; what Move.tla says of time,
-   loss, delay, crashes, partitions and stale coordinators holds here too.
+(* One key of a partition whose replication factor or quorums change during a
+   move (ADR 19). This is Move.tla with separate read and write quorums for the
+   source and target replicas. It follows one write, w, under the same
+   assumptions about messages, crashes, partitions and stale coordinators.
 
-   Rules is the set of rules in force; removing one is a mutation.           *)
+   Rules is the set of enabled rules. Removing one gives a faulty variant. *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 CONSTANTS A, B, C, D, E, \* stores
-          Old, R0, W0,   \* the partition starts here, with these quorums
-          New, R1, W1,   \* and is to get there
+          Old, R0, W0,   \* source replicas and their quorums
+          New, R1, W1,   \* target replicas and their quorums
           MaxEpoch, MaxLost, Script, Rules
 
 VARIABLES ring, ep, snc, has, lost,
-          cov,           \* cov[j]: old members that j has exchanged with, and for which move
+          cov,           \* cov[j]: source replicas that j has copied from, and the move
           op, obl, rd
 vars == <<ring, ep, snc, has, lost, cov, op, obl, rd>>
 
@@ -93,7 +93,7 @@ Barrier(e) == LET c == ring[e] IN
   /\ Acked(c.old, e) >= Max(Count(c.old) - c.ro, Count(c.old) - c.wo) + 1
   /\ On("barrierBoth") => Acked(c.new, e) >= Max(Count(c.new) - c.rn, Count(c.new) - c.wn) + 1
 
-(* Those that stay hold enough of what was acknowledged, or answered, before. *)
+(* Whether the remaining replicas hold enough copies of every acknowledged or returned write. *)
 Enough(c)  == Min(c.wo, HoldOld(c)) >= Count(c.old) - c.rn + 1
 Provers(c) == IF On("proveAll") /\ ~Enough(c) THEN c.new ELSE Joiner(c)
 Proven(c) == \A j \in Provers(c) : LET s == cov[j].s \cup {j} IN

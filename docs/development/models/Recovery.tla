@@ -53,7 +53,7 @@ Write(n) == /\ next <= 2 /\ n \in Old
             /\ has' = [has EXCEPT ![n] = @ \cup {next}] /\ next' = next + 1
             /\ outside' = IF n \in out /\ ring >= 2 THEN outside \cup {ep[n]} ELSE outside
             /\ UNCHANGED <<ring, ep, out, joined, held, copied, deleted, log, vote>>
-(* Replication, a hint, anti-entropy repair or a hand-over. A receiver with an older ring first adopts the sender's. *)
+(* Replication, a hint, anti-entropy repair or a drain. A receiver with an older ring first adopts the sender's. *)
 Send(n, m) ==
   /\ n # m /\ m \in Old \cup joined /\ ep[m] >= ep[n]
   /\ On("epochFence") => ep[m] = ep[n]
@@ -95,7 +95,7 @@ NoLoss    == ring = 3 /\ ~deleted => held \subseteq has[D]
 (* Once all survivors have ring 2, the cluster holds nothing else from under ring 1. *)
 Sealed    == (\A n \in Survivors : Knows(n)) => \A n \in Members : has[n] \subseteq held
 NoRevival == deleted => \A n \in Members : has[n] = {}
-(* A store that knows of its exclusion accepts no write. *)
+(* A store that has learned of its exclusion accepts no write. *)
 Stopped   == outside \subseteq {1}
 (* The new leader has every committed entry that any survivor holds. *)
 BestLog   == \A c \in Old : Elected(c) => \A n \in Old, i \in 1 .. 3 : Holds(n, i) => Holds(c, i)

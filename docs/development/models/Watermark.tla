@@ -1,7 +1,8 @@
 ----------------------------- MODULE Watermark -----------------------------
-(* May a replica drop what arrives below the watermark (ADR 17)? One write,
-   no delete. C left the partition while it was cut off; A, B, D are its
-   replicas now, N = 3, R = W = 2. C may hold the write, and nobody else.   *)
+(* Checks that a replica may discard records that arrive below its watermark
+   (ADR 17). There is one write and no delete. C was removed from the partition
+   while unreachable, and may be the only store with the write. The replicas
+   are A, B and D. N = 3, R = W = 2. *)
 EXTENDS Naturals, FiniteSets
 CONSTANTS A, B, C, D, Rules
 VARIABLES has, took, given, prom, open, ex, mark, shown
@@ -9,26 +10,26 @@ vars == <<has, took, given, prom, open, ex, mark, shown>>
 Members == {A, B, D}
 Pairs   == {p \in SUBSET Members : Cardinality(p) = 2}
 On(r)   == r \in Rules
-Left    == C \notin has                 \* C has nothing to hand over
+Left    == C \notin has                 \* C has nothing left to drain
 Init == /\ has \in {{}, {C}}
         /\ took = {} /\ given = {} /\ prom = {} /\ open = {} /\ ex = {} /\ mark = {} /\ shown = FALSE
-Taken(S) == S \ mark                    \* of S, who takes what another store holds: the others know it to be deleted
+Taken(S) == S \ mark                    \* the stores of S that accept the record; the others treat it as collected
 
-Write(n) ==                             \* the client's request reaches n, however late
+Write(n) ==                             \* the client's request reaches n after any delay
   /\ n \notin took /\ n \notin (IF On("promise") THEN prom ELSE mark)
   /\ took' = took \cup {n} /\ has' = has \cup {n} /\ UNCHANGED <<given, prom, open, ex, mark, shown>>
 Ack == /\ Cardinality(took) >= 2 /\ shown' = TRUE
        /\ UNCHANGED <<has, took, given, prom, open, ex, mark>>
 Hint(n) == /\ took # {} /\ has' = has \cup Taken({n})
            /\ UNCHANGED <<took, given, prom, open, ex, mark, shown>>
-Read(p) ==                              \* a quorum read shows it, and writes it back first
+Read(p) ==                              \* a quorum read returns the write after a write-back
   /\ p \cap has # {} /\ has' = has \cup Taken(p) /\ shown' = TRUE
   /\ UNCHANGED <<took, given, prom, open, ex, mark>>
-HandOver(n) ==                          \* to as many as a write needs, then C drops it
+HandOver(n) ==                          \* C drains to a write quorum, then deletes its record
   /\ ~Left /\ n \notin given /\ given' = given \cup {n}
   /\ has' = (has \cup Taken({n})) \ (IF Cardinality(given') >= 2 THEN {C} ELSE {})
   /\ UNCHANGED <<took, prom, open, ex, mark, shown>>
-Begin(p) ==                             \* both promise an HLC above the write, then they compare
+Begin(p) ==                             \* both promise an HLC timestamp above the write, then compare replicas
   /\ \A o \in open : o.p # p
   /\ prom' = prom \cup p /\ open' = open \cup {[p |-> p, left |-> Left]}
   /\ has' = IF p \cap has = {} THEN has ELSE has \cup Taken(p)
@@ -41,7 +42,7 @@ Rise(n) == /\ (IF On("allPairs") THEN Pairs ELSE {p \in Pairs : n \in p}) \subse
 Next == Ack \/ (\E n \in Members : Write(n) \/ Hint(n) \/ HandOver(n) \/ Rise(n))
             \/ (\E p \in Pairs : Read(p) \/ Begin(p)) \/ (\E o \in open : End(o))
 Spec == Init /\ [][Next]_vars
-(* What was acknowledged or shown is found by every quorum read after it. *)
+(* Every later quorum read finds a write that was acknowledged or returned. *)
 NoLoss  == shown => \A p \in Pairs : p \cap has # {}
 Vacuous == ~(shown /\ mark = Members /\ took # {})
 =============================================================================

@@ -1,8 +1,21 @@
 #!/bin/bash
-# Runs the table below with TLC and compares each result with what is expected.
-#   ./run.sh path/to/tla2tools.jar [name pattern]      (default: all but the long runs; LONG=1 for all)
-# Line: name | numbers | script | rules taken away | expected: ok, or the property that must break; numbers by script:
-#   Move: R W epochs lost down · C: (Change) R W epochs lost, script = path:old set:new set:new R:new W · K: (Ownership) R W entries writes, script = leaders, +reads · M: (OwnMove) part · S: (Semisync) Q epochs entries · W: (Watermark) · R: (Recovery) part, script = the property to check, or empty for all
+# Checks the configurations in runs.txt with TLC and compares each result with the expected one.
+# Usage: ./run.sh TLA2TOOLS_JAR [NAME_PATTERN]
+#   LONG=1     includes the runs named long-*
+#   LIMIT=590  time limit per run, in seconds
+#   LOGS=DIR   keeps TLC's logs in this existing directory (absolute path)
+#
+# A line of runs.txt is: name | parameters | script | disabled rules | "ok" or the property that must be violated.
+#   script                          model      parameters
+#   PATH, Live:PATH                 Move       R W epochs lost-disks [store that is down]
+#   C:PATH:OLD:NEW:NEW_R:NEW_W      Change     R W epochs lost-disks
+#   T:PATH                          Tombstone  none
+#   W:                              Watermark  none
+#   K:LEADERS[+reads]               Ownership  R W entries writes
+#   M:PATH                          OwnMove    part
+#   S:                              Semisync   Q epochs entries
+#   R:[PROPERTY]                    Recovery   part
+# PATH names a sequence of move phases that the model defines.
 jar=$(realpath "${1:?path of tla2tools.jar}"); want=${2:-.}; cd "$(dirname "$0")" || exit 2
 work=$(mktemp -d); trap 'rm -rf "$work"' EXIT; bad=0
 move="refuse since persist storeId writeBoth holdBoth holdAlways freshAcks ackFence copyBarrier copyEpoch copyProof copyFresh copyReads readNewStep doneBarrier backStep backBarrier barrierBoth dropFence dropBarrier lostSame lostAcks lostGone cas"
