@@ -17,7 +17,8 @@ final class NameConflict {
         String kind = found.getKind();
         String name = found.getMetadata().getName();
         String clusterName = cluster.getMetadata().getName();
-        String resource = kind.toLowerCase(Locale.ROOT) + " " + name;
+        String resource = kind.toLowerCase(Locale.ROOT) + " " + name + " -n "
+                + cluster.getMetadata().getNamespace();
         String object = kind + "/" + name;
         String renameRemedy = "rename or delete it, or give the KvCluster a different name";
         if (found instanceof PersistentVolumeClaim) {

@@ -30,7 +30,8 @@ final class WrongZones {
                         .environment()
                         .zone(name)
                         .filter(zone -> !pod.isTerminating() && !pod.zone().isEmpty() && !zone.equals(pod.zone()))
-                        .ifPresent(zone -> waits.add(wrongZoneWarning(pod, zone))));
+                        .ifPresent(zone ->
+                                waits.add(wrongZoneWarning(observation.key().namespace(), pod, zone))));
         observation.statefulSets().stream()
                 .filter(set -> mayRunOutsideZone(observation, topology.key(), set))
                 .forEach(set -> waits.add(unknownZoneWarning(set)));
@@ -56,17 +57,18 @@ final class WrongZones {
                 "StatefulSet/" + name,
                 "the node affinity in spec.podTemplate allows pods of StatefulSet/" + name
                         + " to run outside their zone, and the operator lacks permission to read their actual zone",
-                "if all pods are in the correct zone, run kubectl delete statefulset " + name
+                "if all pods are in the correct zone, run kubectl delete statefulset " + name + " -n "
+                        + set.getMetadata().getNamespace()
                         + " --cascade=orphan; the pods keep running, and the operator recreates it with the zone in every affinity term");
     }
 
-    private static Wait wrongZoneWarning(PodView pod, String zone) {
+    private static Wait wrongZoneWarning(String namespace, PodView pod, String zone) {
         return new Wait(
                 Check.WRONG_ZONE,
                 "Pod/" + pod.name(),
                 pod.name() + " runs in zone " + zone + ", but the ring places its replicas in zone " + pod.zone()
                         + ": an outage of " + zone + " may take down more replicas than the placement allows",
                 "its volume is also in the wrong zone, so replace the volume "
-                        + Pvcs.volumeReplacementSteps(pod.name()));
+                        + Pvcs.volumeReplacementSteps(namespace, pod.name()));
     }
 }

@@ -258,8 +258,9 @@ public final class Rollout {
                                 + example.get().required() + " required",
                         "restore the other replicas and their connectivity. If they are permanently lost, run kubectl kv recover "
                                 + observation.key().name()
+                                + " -n " + observation.key().namespace()
                                 + "; if the recovery needs the new template, run kubectl delete pod "
-                                + pod.name() + " first"));
+                                + pod.name() + " -n " + observation.key().namespace() + " first"));
     }
 
     /** A partition that would have too few live replicas. */

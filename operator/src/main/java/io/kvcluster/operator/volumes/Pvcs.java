@@ -112,13 +112,14 @@ public final class Pvcs {
         return "the storage driver resizes only detached volumes, so set spec.stopped to true until it finishes"
                 + (observation.spec().replicationFactor() == 1
                         ? ""
-                        : ". Or replace the volumes one pod at a time, " + volumeReplacementSteps(pod));
+                        : ". Or replace the volumes one pod at a time, "
+                                + volumeReplacementSteps(observation.key().namespace(), pod));
     }
 
     /** Returns the part of a remedy that explains how to replace a member's volume. */
-    public static String volumeReplacementSteps(String pod) {
+    public static String volumeReplacementSteps(String namespace, String pod) {
         return "while all other members are serving: kubectl delete pvc " + Names.claim(pod)
-                + " --wait=false, then kubectl delete pod " + pod
+                + " -n " + namespace + " --wait=false, then kubectl delete pod " + pod + " -n " + namespace
                 + ". This deletes the pod's replicas; it restarts empty and copies them from the other members";
     }
 
@@ -255,7 +256,8 @@ public final class Pvcs {
                         "PersistentVolumeClaim/" + claim.getMetadata().getName(),
                         pod + " cannot start because its volume, left by a former member, is quarantined",
                         "to reuse it, run kubectl label pvc "
-                                + claim.getMetadata().getName() + " " + Labels.QUARANTINED
+                                + claim.getMetadata().getName() + " -n "
+                                + observation.key().namespace() + " " + Labels.QUARANTINED
                                 + "- ; or revert spec.replicas; or delete the PVC and its data"));
     }
 
@@ -272,7 +274,8 @@ public final class Pvcs {
                         "PersistentVolumeClaim/" + claim.getMetadata().getName(),
                         "no pods are started because a volume of an earlier cluster with this name is quarantined",
                         "to reuse it, run kubectl label pvc "
-                                + claim.getMetadata().getName() + " " + Labels.QUARANTINED
+                                + claim.getMetadata().getName() + " -n "
+                                + observation.key().namespace() + " " + Labels.QUARANTINED
                                 + "- ; or delete the PVC and its data"));
     }
 

@@ -137,7 +137,8 @@ class ObjectWriterTest {
                 .singleElement()
                 .satisfies(wait -> assertThat(wait.toList().toString())
                         .contains(
-                                "ConfigMap/demo-ring", "kubectl label configmap demo-ring kvcluster.io/cluster=demo"));
+                                "ConfigMap/demo-ring",
+                                "kubectl label configmap demo-ring -n ns kvcluster.io/cluster=demo"));
     }
 
     @Test

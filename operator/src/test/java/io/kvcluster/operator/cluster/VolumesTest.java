@@ -126,9 +126,11 @@ class VolumesTest {
         stage.passes(1);
         assertThat(stage.status().blockedBy())
                 .singleElement()
-                .satisfies(blocker -> assertThat(blocker.remedy())
-                        .contains("set spec.stopped to true")
-                        .contains("kubectl delete pvc data-demo-1 --wait=false, then kubectl delete pod demo-1"));
+                .satisfies(
+                        blocker -> assertThat(blocker.remedy())
+                                .contains("set spec.stopped to true")
+                                .contains(
+                                        "kubectl delete pvc data-demo-1 -n ns --wait=false, then kubectl delete pod demo-1 -n ns"));
     }
 
     @Test

@@ -362,7 +362,7 @@ class RolloutTest {
     void theLastSurvivorIsNotRestartedAndTheRemedyNamesTheRecovery() {
         World world = changed().store("demo-1", "00000000deadbee1").store("demo-2", "00000000deadbee2");
         updated(updated(world, "demo-1"), "demo-2");
-        assertThat(held(world).remedy()).contains("kubectl kv recover demo", "kubectl delete pod demo-0");
+        assertThat(held(world).remedy()).contains("kubectl kv recover demo -n ns", "kubectl delete pod demo-0 -n ns");
     }
 
     private static Optional<PartitionHealth> health(
