@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What {@code build/bench-growth} measured, as a table and two plots: CPU of the servers for each operation over the number of nodes and
+ * What {@code build/bench-growth} measured, as a table and two plots: Server CPU time per operation over the number of nodes and
  * over the number of keys. Arguments: the directory for {@code growth.md}, {@code growth-nodes.svg} and {@code growth-keys.svg}, and the
  * result files of {@code kv bench}.
  */
@@ -80,7 +80,7 @@ final class GrowthReport {
 
     private static String table(List<Point> points) {
         StringBuilder out = new StringBuilder(
-                "| nodes | keys | op/s asked | op/s done | servers µs/op | of the first | puts p50 ms | p99 ms |\n"
+                "| Nodes | Keys | Offered op/s | Achieved op/s | Server CPU µs/op | Relative to first row | Put p50 ms | Put p99 ms |\n"
                         + "|---|---|---|---|---|---|---|---|\n");
         for (Point point : points) {
             out.append(String.format(
@@ -109,9 +109,9 @@ final class GrowthReport {
         List<Series> series = List.of(
                 new Series("measured", x, points.stream().map(Point::micros).toList()),
                 new Series(
-                        "25 % above the first",
+                        "first measurement + 25%",
                         x, x.stream().map(_ -> first * 1.25).toList()));
-        return LineChart.of("CPU of the servers for each operation", what, "µs", series)
+        return LineChart.of("Server CPU time per operation", what, "µs", series)
                 .withXLabels(xLabels)
                 .svg();
     }

@@ -337,7 +337,7 @@ class ChaosCheckerTest {
                 .contains("| no deleted key reappears | 0 |")
                 .contains("| one-way partition | 1 | 0 | 0 | 2.00, 2.00 | ")
                 .contains("(1 never) | 0.70, 0.70 | 1.50, 1.50 |")
-                .contains("Injected fewer than 5 times: kill -9 1, ")
+                .contains("Injected fewer than 5 times: kill -9 (1), ")
                 .contains("chaos-test.svg");
         assertThat(Files.readString(folder.resolve("chaos-test.svg")))
                 .contains("<svg")

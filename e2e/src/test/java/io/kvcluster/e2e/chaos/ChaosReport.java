@@ -118,7 +118,7 @@ final class ChaosReport {
     /** Lists the fault types that were injected rarely or never. */
     private String shortfall() {
         String fewer = ChaosChecker.fewerThanOften(run).entrySet().stream()
-                .map(kind -> kind.getKey().label() + " " + kind.getValue())
+                .map(kind -> kind.getKey().label() + " (" + kind.getValue() + ")")
                 .collect(Collectors.joining(", "));
         String missing = java.util.Arrays.stream(FaultKind.values())
                 .filter(kind -> !run.kinds().contains(kind))

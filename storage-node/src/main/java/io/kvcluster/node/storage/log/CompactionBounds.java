@@ -36,7 +36,7 @@ public record CompactionBounds(int belowLivePercent, long bytesPerSecond, long m
     public CompactionBounds {
         LogConfig.checkRange("compaction.belowLivePercent", belowLivePercent, 1, LOW_SPACE_LIVE_PERCENT);
         LogConfig.checkRange("compaction.bytesPerSecond", bytesPerSecond, 1 << 10, 1L << 40);
-        LogConfig.checkRange("compaction.restBytes", minLogBytes, 0, 1L << 40);
+        LogConfig.checkRange("compaction.minLogBytes", minLogBytes, 0, 1L << 40);
     }
 
     /** Creates bounds that compact a log of any size. */
