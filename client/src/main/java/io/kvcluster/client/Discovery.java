@@ -114,8 +114,8 @@ final class Discovery {
                 KvServiceGrpc.getGetMethod(),
                 read,
                 TIMEOUT_NANOS,
-                answer -> node.onProbeResult(
-                        switch (answer) {
+                response -> node.onProbeResult(
+                        switch (response) {
                             case UnaryCall.CallResult.Success<GetResponse> _ -> true;
                             case UnaryCall.CallResult.Failed<GetResponse>(CallFailure failure, Node _) ->
                                 failure.isNotFound();

@@ -351,8 +351,8 @@ public final class KvClient implements AutoCloseable {
                 KvClient::interrupted);
     }
 
-    private static Answer<KeyPage> page(Answer<FindKeysResponse> answer) {
-        return switch (answer) {
+    private static Answer<KeyPage> page(Answer<FindKeysResponse> response) {
+        return switch (response) {
             case Answer.Got<FindKeysResponse>(FindKeysResponse found) ->
                 new Answer.Got<>(new KeyPage(found.getKeysList(), found.getNext()));
             case Answer.Failed<FindKeysResponse>(String reason, String message) -> new Answer.Failed<>(reason, message);

@@ -37,7 +37,7 @@ public final class ReplicaListings {
                                 ClusterServiceGrpc.getGetNodesMethod(),
                                 GetNodesRequest.getDefaultInstance(),
                                 timeout)
-                        .thenApply(answer -> answer instanceof Answer.Got<GetNodesResponse>(GetNodesResponse nodes)
+                        .thenApply(response -> response instanceof Answer.Got<GetNodesResponse>(GetNodesResponse nodes)
                                 ? nodes.getRingEpoch()
                                 : 0L))
                 .toList();
@@ -49,7 +49,7 @@ public final class ReplicaListings {
      */
     public CompletableFuture<Answer<ListKeysResponse>> page(String storeId, ListKeysRequest request, Duration timeout) {
         return client.query(storeId, KvServiceGrpc.getListKeysMethod(), request, timeout)
-                .thenApply(answer -> verified(answer, storeId, true));
+                .thenApply(response -> verified(response, storeId, true));
     }
 
     /**
@@ -60,17 +60,17 @@ public final class ReplicaListings {
     public CompletableFuture<Answer<ListKeysResponse>> pageThroughSeed(
             int seed, String storeId, ListKeysRequest request, Duration timeout) {
         return client.querySeed(seed, KvServiceGrpc.getListKeysMethod(), request, timeout)
-                .thenApply(answer -> verified(answer, storeId, false));
+                .thenApply(response -> verified(response, storeId, false));
     }
 
-    private Answer<ListKeysResponse> verified(Answer<ListKeysResponse> answer, String storeId, boolean ownAddress) {
-        if (!(answer instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page))) {
-            return answer;
+    private Answer<ListKeysResponse> verified(Answer<ListKeysResponse> response, String storeId, boolean ownAddress) {
+        if (!(response instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page))) {
+            return response;
         }
         client.onRingEpoch(page.getRingEpoch());
         if (page.getStoreId().equals(storeId)
                 || (ownAddress && page.getStoreId().isEmpty())) {
-            return answer;
+            return response;
         }
         return new Answer.Failed<>(
                 ClientReason.NODE_UNREACHABLE.name(), "another store responded instead of store " + storeId);

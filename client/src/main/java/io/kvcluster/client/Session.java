@@ -249,10 +249,10 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
 
     @Override
     public void onMessage(SessionAnswers message) {
-        for (SessionAnswer answer : message.getAnswersList()) {
-            PendingRequest waiting = pending.remove(answer.getId());
+        for (SessionAnswer response : message.getAnswersList()) {
+            PendingRequest waiting = pending.remove(response.getId());
             if (waiting != null) {
-                onResponse(waiting, answer);
+                onResponse(waiting, response);
             }
         }
         if (message.getClosing() && state == State.OPEN) {
@@ -268,11 +268,11 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
         flush();
     }
 
-    private void onResponse(PendingRequest waiting, SessionAnswer answer) {
-        if (answer.getOutcomeCase() == waiting.expected) {
-            waiting.complete(answer.hasGot() ? answer.getGot() : answer.getWritten(), node);
-        } else if (answer.hasFailure()) {
-            waiting.fail(CallFailure.ofSession(answer.getFailure()), node);
+    private void onResponse(PendingRequest waiting, SessionAnswer response) {
+        if (response.getOutcomeCase() == waiting.expected) {
+            waiting.complete(response.hasGot() ? response.getGot() : response.getWritten(), node);
+        } else if (response.hasFailure()) {
+            waiting.fail(CallFailure.ofSession(response.getFailure()), node);
         } else {
             waiting.fail(
                     new CallFailure(

@@ -75,9 +75,13 @@ public final class Operator implements AutoCloseable {
         Optional<OperatorConfig.Lease> lease = config.leaderElection().map(OperatorConfig.Lease::withIdentity);
         var framework =
                 new io.javaoperatorsdk.operator.Operator(overrider -> configure(overrider, lease, client, leadership));
-        Optional<HeldLease> held = lease.map(asked -> new HeldLease(
-                new StoredLease(client, asked), shared(config, asked, client, clock), asked.identity(), clock));
-        BooleanSupplier leads = held.<BooleanSupplier>map(asked -> asked).orElse(() -> true);
+        Optional<HeldLease> held = lease.map(requested -> new HeldLease(
+                new StoredLease(client, requested),
+                shared(config, requested, client, clock),
+                requested.identity(),
+                clock));
+        BooleanSupplier leads =
+                held.<BooleanSupplier>map(requested -> requested).orElse(() -> true);
         Informers informers = new Informers(framework);
         CrdManager definition = new CrdManager(client, clock);
         framework.register(
@@ -164,8 +168,9 @@ public final class Operator implements AutoCloseable {
             Optional<OperatorConfig.Lease> lease, KubernetesClient client, Leadership leadership) {
         ScheduledExecutorService standby = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().name("standby").daemon().factory());
-        lease.ifPresent(asked -> {
-            AbandonedLease abandoned = new AbandonedLease(client, new StoredLease(client, asked), asked.identity());
+        lease.ifPresent(requested -> {
+            AbandonedLease abandoned =
+                    new AbandonedLease(client, new StoredLease(client, requested), requested.identity());
             standby.scheduleWithFixedDelay(
                     () -> {
                         if (!leadership.isLeading()) {
@@ -199,7 +204,7 @@ public final class Operator implements AutoCloseable {
                 .withStopOnInformerErrorDuringStartup(false)
                 .withCacheSyncTimeout(CACHE_SYNC_TIMEOUT)
                 .withReconciliationTerminationTimeout(Duration.ofSeconds(10));
-        lease.ifPresent(asked -> overrider.withLeaderElectionConfiguration(election(asked, leadership)));
+        lease.ifPresent(requested -> overrider.withLeaderElectionConfiguration(election(requested, leadership)));
     }
 
     private static void configure(ControllerConfigurationOverrider<KvCluster> controller, OperatorConfig config) {

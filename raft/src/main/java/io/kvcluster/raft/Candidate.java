@@ -96,13 +96,13 @@ final class Candidate implements Role {
     @Override
     public Role receive(String from, Message message) {
         return switch (message) {
-            case Message.PreVoteResponse answer ->
-                preVote && answer.granted() ? countVote(from, answer.evidence()) : this;
-            case Message.VoteResponse answer -> {
-                if (!preVote && !answer.granted()) {
+            case Message.PreVoteResponse response ->
+                preVote && response.granted() ? countVote(from, response.evidence()) : this;
+            case Message.VoteResponse response -> {
+                if (!preVote && !response.granted()) {
                     retrySoon();
                 }
-                yield !preVote && answer.granted() ? countVote(from, answer.evidence()) : this;
+                yield !preVote && response.granted() ? countVote(from, response.evidence()) : this;
             }
             case Message.Vote vote -> {
                 Follower.sendVoteResponse(state, from, vote, state.tryGrantVote(from, vote.last()));

@@ -97,8 +97,8 @@ final class Leader implements Role {
     }
 
     @Override
-    public boolean isFollowedBy(String peer, long life) {
-        return progress(peer).generation() == life;
+    public boolean isFollowedBy(String peer, long generation) {
+        return progress(peer).generation() == generation;
     }
 
     void queryAllMembers() {

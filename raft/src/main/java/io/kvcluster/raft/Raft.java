@@ -138,8 +138,8 @@ public final class Raft {
         }
         switch (message) {
             case Message.PreVote request -> handlePreVote(from, request);
-            case Message.PreVoteResponse answer -> {
-                if (answer.term().equals(state.term().next())) {
+            case Message.PreVoteResponse response -> {
+                if (response.term().equals(state.term().next())) {
                     become(role.receive(from, message));
                 }
             }
@@ -238,10 +238,10 @@ public final class Raft {
     /**
      * Whether a peer's confirmation proves that this replica was the leader of the term when the peer responded.
      *
-     * @param life the peer's data generation
+     * @param generation the peer's data generation
      */
-    public boolean isFollowedBy(String peer, Term term, long life) {
-        return term.equals(state.term()) && role.isFollowedBy(peer, life);
+    public boolean isFollowedBy(String peer, Term term, long generation) {
+        return term.equals(state.term()) && role.isFollowedBy(peer, generation);
     }
 
     /** False from a data loss until a leader has restored this replica. */

@@ -24,7 +24,7 @@ sealed interface Role permits Follower, Candidate, Leader {
     }
 
     /** See {@link Raft#isFollowedBy}. */
-    default boolean isFollowedBy(String peer, long life) {
+    default boolean isFollowedBy(String peer, long generation) {
         return false;
     }
 

@@ -45,22 +45,22 @@ final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, Cluste
     }
 
     @Override
-    public void list(KeyLister.Query question, Consumer<KeyLister.Result> done) {
+    public void list(KeyLister.Query request, Consumer<KeyLister.Result> done) {
         NodeCore core = recovered;
         if (core == null) {
             done.accept(new KeyLister.Result.Refused(STILL_STARTING));
         } else {
-            core.keys().list(question, done);
+            core.keys().list(request, done);
         }
     }
 
     @Override
-    public void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
+    public void find(KeyFinder.Query request, Consumer<KeyFinder.Result> done) {
         NodeCore core = recovered;
         if (core == null) {
             done.accept(new KeyFinder.Result.Refused(STILL_STARTING));
         } else {
-            core.finder().find(question, done);
+            core.finder().find(request, done);
         }
     }
 
@@ -96,7 +96,7 @@ final class ClientAccess implements CommandHandler, KeyLister, KeyFinder, Cluste
                 : current()
                         .filter(ring -> ring.table().getMode() == Mode.SINGLE_LEADER)
                         .flatMap(ring -> core.groups()
-                                .leaderOfMost()
+                                .majorityLeader()
                                 .flatMap(ring::member)
                                 .map(Member::getName));
     }

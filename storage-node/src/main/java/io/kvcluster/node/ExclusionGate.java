@@ -37,20 +37,20 @@ final class ExclusionGate implements CommandHandler, KeyLister, KeyFinder {
     }
 
     @Override
-    public void list(KeyLister.Query question, Consumer<KeyLister.Result> done) {
+    public void list(KeyLister.Query request, Consumer<KeyLister.Result> done) {
         Outcome.NotApplied refusal = refusal();
         if (refusal == null) {
-            coordination.keys().list(question, done);
+            coordination.keys().list(request, done);
         } else {
             done.accept(new KeyLister.Result.Refused(refusal));
         }
     }
 
     @Override
-    public void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
+    public void find(KeyFinder.Query request, Consumer<KeyFinder.Result> done) {
         Outcome.NotApplied refusal = refusal();
         if (refusal == null) {
-            coordination.finder().find(question, done);
+            coordination.finder().find(request, done);
         } else {
             done.accept(new KeyFinder.Result.Refused(refusal));
         }

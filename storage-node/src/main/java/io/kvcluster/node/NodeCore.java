@@ -307,8 +307,8 @@ public final class NodeCore {
             }
 
             @Override
-            public void onStateTransferred(int partition, long itsApplied) {
-                groups.onRepairCompleted(partition, itsApplied);
+            public void onStateTransferred(int partition, long peerApplied) {
+                groups.onRepairCompleted(partition, peerApplied);
             }
 
             @Override
@@ -335,12 +335,12 @@ public final class NodeCore {
     private static MissedWrites missedWrites(RepairManager repair) {
         return new MissedWrites() {
             @Override
-            public void missed(int partition, Key key, byte[] record, long stamp, String storeId) {
-                repair.storeHint(partition, key, record, stamp, storeId);
+            public void storeHint(int partition, Key key, byte[] record, long timestamp, String storeId) {
+                repair.storeHint(partition, key, record, timestamp, storeId);
             }
 
             @Override
-            public void differs(int partition, String storeId) {
+            public void markDirty(int partition, String storeId) {
                 repair.markDirty(partition, storeId);
             }
         };

@@ -112,14 +112,14 @@ final class PartitionKeys {
     /** A page counts only if its replica agrees on the partition's replicas and quorums. Earlier releases do not report that. */
     private Answer<ListKeysResponse> fetchPage(Member replica, ListKeysRequest request, Ring ring) {
         Duration pageTimeout = timeout.compareTo(PAGE_TIMEOUT) < 0 ? timeout : PAGE_TIMEOUT;
-        Answer<ListKeysResponse> answer =
+        Answer<ListKeysResponse> response =
                 listings.page(replica.getStoreId(), request, pageTimeout).join();
-        if (answer instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)
+        if (response instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)
                 && page.getChangedEpoch() != 0
                 && page.getChangedEpoch() != ring.changedEpoch(request.getPartition())) {
             return new Answer.Failed<>(
                     "WRONG_EPOCH", "it uses ring epoch " + page.getRingEpoch() + " instead of " + ring.epoch());
         }
-        return answer;
+        return response;
     }
 }

@@ -45,17 +45,17 @@ public final class ReplicaComparison {
         while ((page == null || !page.last()) && differences.size() < limit) {
             page = keys.next(
                     partition, page == null ? ByteString.EMPTY : page.keys().getLast());
-            Map<ByteString, Map<String, CompletableFuture<GetOutcome>>> asked = new LinkedHashMap<>();
+            Map<ByteString, Map<String, CompletableFuture<GetOutcome>>> requested = new LinkedHashMap<>();
             for (ByteString key : page.keys()) {
-                Map<String, CompletableFuture<GetOutcome>> answers = new LinkedHashMap<>();
+                Map<String, CompletableFuture<GetOutcome>> responses = new LinkedHashMap<>();
                 for (Member member : ring.replicas(partition)) {
-                    answers.put(member.getName(), client.getFromAsync(member.getStoreId(), key, options));
+                    responses.put(member.getName(), client.getFromAsync(member.getStoreId(), key, options));
                 }
-                asked.put(key, answers);
+                requested.put(key, responses);
             }
-            asked.forEach((key, answers) -> {
+            requested.forEach((key, responses) -> {
                 Map<String, String> held = new LinkedHashMap<>();
-                answers.forEach((name, answer) -> held.put(name, describeVersion(answer.join())));
+                responses.forEach((name, response) -> held.put(name, describeVersion(response.join())));
                 if (new HashSet<>(held.values()).size() > 1 && differences.size() < limit) {
                     differences.add(new Difference(partition, key, held));
                 }

@@ -60,28 +60,28 @@ final class ReplicaReader {
         Integer known = route;
         return (known == null ? fetchOnEveryRoute(request) : fetch(known, request))
                 .thenCompose(this::withRecords)
-                .thenApply(answer -> {
-                    failure = answer instanceof Answer.Failed<ListKeysResponse>(String reason, String message)
+                .thenApply(response -> {
+                    failure = response instanceof Answer.Failed<ListKeysResponse>(String reason, String message)
                             ? reason + " (" + message + ")"
                             : "";
-                    return answer;
+                    return response;
                 });
     }
 
     /** Returns the first page that arrives, or else the failure at the store's own address. */
     private CompletableFuture<Answer<ListKeysResponse>> fetchOnEveryRoute(ListKeysRequest request) {
         CompletableFuture<Answer<ListKeysResponse>> first = new CompletableFuture<>();
-        List<CompletableFuture<Answer<ListKeysResponse>>> answers = IntStream.range(OWN_ADDRESS, listings.seeds())
-                .mapToObj(each -> fetch(each, request).thenApply(answer -> {
-                    if (answer instanceof Answer.Got<ListKeysResponse>) {
+        List<CompletableFuture<Answer<ListKeysResponse>>> responses = IntStream.range(OWN_ADDRESS, listings.seeds())
+                .mapToObj(each -> fetch(each, request).thenApply(response -> {
+                    if (response instanceof Answer.Got<ListKeysResponse>) {
                         route = each;
-                        first.complete(answer);
+                        first.complete(response);
                     }
-                    return answer;
+                    return response;
                 }))
                 .toList();
-        var _ = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> first.complete(answers.getFirst().join()));
+        var _ = CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> first.complete(responses.getFirst().join()));
         return first;
     }
 
@@ -89,20 +89,20 @@ final class ReplicaReader {
         return (through == OWN_ADDRESS
                         ? listings.page(storeId, request, timeout)
                         : listings.pageThroughSeed(through, storeId, request, timeout))
-                .thenApply(answer -> {
+                .thenApply(response -> {
                     // Only a holder of the partition responds with CANNOT_SAY, for example while it rebuilds its index.
-                    if (!(answer instanceof Answer.Failed<ListKeysResponse> failed)
+                    if (!(response instanceof Answer.Failed<ListKeysResponse> failed)
                             || failed.reason().equals(Reason.CANNOT_SAY.name())) {
                         exists = true;
                     }
-                    return answer;
+                    return response;
                 });
     }
 
     /** Earlier releases return keys instead of records. Their values are read at level local. */
-    private CompletableFuture<Answer<ListKeysResponse>> withRecords(Answer<ListKeysResponse> answer) {
-        if (!(answer instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)) || page.getKeysCount() == 0) {
-            return CompletableFuture.completedFuture(answer);
+    private CompletableFuture<Answer<ListKeysResponse>> withRecords(Answer<ListKeysResponse> response) {
+        if (!(response instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)) || page.getKeysCount() == 0) {
+            return CompletableFuture.completedFuture(response);
         }
         List<ByteString> keys = page.getKeysList().subList(0, Math.min(page.getKeysCount(), READS_IN_FLIGHT));
         RequestOptions local = RequestOptions.DEFAULT.at(Level.LOCAL).within(timeout);

@@ -96,11 +96,11 @@ final class SurvivorSource implements ExportSource {
     }
 
     private Map<Member, ListKeysResponse> fetchPages(List<Member> members, ListKeysRequest request) {
-        List<CompletableFuture<Answer<ListKeysResponse>>> answers =
+        List<CompletableFuture<Answer<ListKeysResponse>>> responses =
                 members.stream().map(member -> reader(member).page(request)).toList();
         Map<Member, ListKeysResponse> pages = new LinkedHashMap<>();
         for (int i = 0; i < members.size(); i++) {
-            if (answers.get(i).join() instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)) {
+            if (responses.get(i).join() instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)) {
                 pages.put(members.get(i), page);
             }
         }

@@ -115,9 +115,9 @@ public final class Verifier {
 
     private CompletableFuture<Void> read(
             CompletableFuture<GetOutcome> outcome, ByteString key, AckFile.Expected expected, String node) {
-        return outcome.thenAccept(answer -> {
+        return outcome.thenAccept(response -> {
             reads.increment();
-            switch (answer) {
+            switch (response) {
                 case GetOutcome.Found found -> compare(found, key, expected, node);
                 case GetOutcome.NotFound _
                 when expected.mayHaveExpired(System.currentTimeMillis()) -> expired.increment();

@@ -54,13 +54,13 @@ final class ClusterQueries {
      */
     static <R> Map<String, KvClient.Answer<R>> queryLiveNodes(
             List<NodeView> nodes, Function<String, CompletableFuture<KvClient.Answer<R>>> request) {
-        Map<String, CompletableFuture<KvClient.Answer<R>>> asked = new LinkedHashMap<>();
+        Map<String, CompletableFuture<KvClient.Answer<R>>> requested = new LinkedHashMap<>();
         nodes.stream()
                 .filter(NodeView::getUp)
-                .forEach(node -> asked.put(node.getName(), request.apply(node.getStoreId())));
-        Map<String, KvClient.Answer<R>> answers = new LinkedHashMap<>();
-        asked.forEach((name, answer) -> answers.put(name, answer.join()));
-        return answers;
+                .forEach(node -> requested.put(node.getName(), request.apply(node.getStoreId())));
+        Map<String, KvClient.Answer<R>> responses = new LinkedHashMap<>();
+        requested.forEach((name, response) -> responses.put(name, response.join()));
+        return responses;
     }
 
     static ObjectNode json(NodeView node) {

@@ -92,20 +92,20 @@ final class RepairCommand implements Callable<Integer> {
     }
 
     private int cancel(KvClient client, ClusterView cluster) {
-        var answers = RepairRun.sendToLiveNodes(
+        var responses = RepairRun.sendToLiveNodes(
                 client,
                 cluster.nodes(),
                 connection.timeout(),
                 RepairRequest.newBuilder().setCancel(true).build());
-        List<String> silent = answers.entrySet().stream()
-                .filter(answer -> answer.getValue() instanceof KvClient.Answer.Failed<?>)
+        List<String> silent = responses.entrySet().stream()
+                .filter(response -> response.getValue() instanceof KvClient.Answer.Failed<?>)
                 .map(Map.Entry::getKey)
                 .toList();
-        ObjectNode json = Output.object().put("cancelled", answers.size() - silent.size());
+        ObjectNode json = Output.object().put("cancelled", responses.size() - silent.size());
         json.set("silent", Output.JSON.valueToTree(silent));
         output.result(
                 json,
-                out -> out.printf("cancelled on %d of %d nodes%n", answers.size() - silent.size(), answers.size()));
+                out -> out.printf("cancelled on %d of %d nodes%n", responses.size() - silent.size(), responses.size()));
         output.hint("Background repair will still fix replicas that differ. See: kv status");
         return silent.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
@@ -177,13 +177,13 @@ final class RepairCommand implements Callable<Integer> {
         json.put("complete", complete).put("full", full).put("seconds", elapsed.toMillis() / 1e3);
         json.put("partitions", run.partitions()).put("partitionsThatDiffer", differing.size());
         ArrayNode nodes = json.putArray("nodes");
-        run.current().responses().forEach((name, told) -> {
+        run.current().responses().forEach((name, reported) -> {
             RepairRun.NodeWork done = run.workOf(name);
-            ScrubStatus scrub = told.getRepair().getScrub();
+            ScrubStatus scrub = reported.getRepair().getScrub();
             ObjectNode node = nodes.addObject();
             node.put("name", name).put("exchanges", done.sessions()).put("keysRepaired", done.keys());
             node.put("bytesMoved", done.bytes())
-                    .put("repairedUpToEpochMillis", told.getRepair().getRepairedUpToEpochMillis());
+                    .put("repairedUpToEpochMillis", reported.getRepair().getRepairedUpToEpochMillis());
             if (full) {
                 node.put("recordsRead", scrub.getRecords()).put("bytesRead", scrub.getBytes());
                 node.put("damaged", scrub.getDamaged()).put("damagedRepaired", done.restored());
@@ -206,10 +206,10 @@ final class RepairCommand implements Callable<Integer> {
                         "+MOVED",
                         "EQUAL UP TO")
                 : new Table("NODE", "+EXCHANGES", "+KEYS", "+MOVED", "EQUAL UP TO");
-        run.current().responses().forEach((name, told) -> {
+        run.current().responses().forEach((name, reported) -> {
             RepairRun.NodeWork done = run.workOf(name);
-            ScrubStatus scrub = told.getRepair().getScrub();
-            String upTo = RepairOverview.ago(told.getRepair().getRepairedUpToEpochMillis());
+            ScrubStatus scrub = reported.getRepair().getScrub();
+            String upTo = RepairOverview.ago(reported.getRepair().getRepairedUpToEpochMillis());
             if (full) {
                 table.row(
                         name,

@@ -51,8 +51,8 @@ final class RepairRun {
                 .setFull(full)
                 .build();
         nodes.stream().filter(node -> !node.getUp()).forEach(node -> skippedNodes.put(node.getName(), "it is down"));
-        sendToLiveNodes(client, nodes, timeout, request).forEach((name, answer) -> {
-            if (answer instanceof KvClient.Answer.Failed(String reason, String message)) {
+        sendToLiveNodes(client, nodes, timeout, request).forEach((name, response) -> {
+            if (response instanceof KvClient.Answer.Failed(String reason, String message)) {
                 if (reason.equals("INVALID_PARAMETER")) {
                     throw new IllegalArgumentException(message);
                 }

@@ -131,9 +131,9 @@ final class Deletion {
     private void reclaim(KvCluster cluster, ClusterKey key, List<PersistentVolumeClaim> claims) {
         KvClusterStatus status = cluster.getStatus();
         RingStatus ring = status == null ? null : status.ring();
-        String stamp = Reclaim.quarantineTime(clock.instant());
+        String timestamp = Reclaim.quarantineTime(clock.instant());
         for (Reclaim.Action action : Reclaim.actions(
-                policy(cluster), claims, Optional.ofNullable(ring).map(RingStatus::clusterId), stamp)) {
+                policy(cluster), claims, Optional.ofNullable(ring).map(RingStatus::clusterId), timestamp)) {
             switch (action) {
                 case Reclaim.Delete(String claim) ->
                     client.resources(PersistentVolumeClaim.class)

@@ -88,11 +88,11 @@ final class ObjectWriter {
     }
 
     private void write(KvCluster cluster, HasMetadata desired) {
-        HasMetadata answer = serverSideApply(desired);
-        ObjectDiff.byAdmission(desired, answer).ifPresent(path -> {
-            HasMetadata marked = ObjectDiff.withAdmissionMark(desired, answer);
-            marked.getMetadata().setUid(answer.getMetadata().getUid());
-            marked.getMetadata().setResourceVersion(answer.getMetadata().getResourceVersion());
+        HasMetadata response = serverSideApply(desired);
+        ObjectDiff.byAdmission(desired, response).ifPresent(path -> {
+            HasMetadata marked = ObjectDiff.withAdmissionMark(desired, response);
+            marked.getMetadata().setUid(response.getMetadata().getUid());
+            marked.getMetadata().setResourceVersion(response.getMetadata().getResourceVersion());
             serverSideApply(marked);
             decisions.changedByAdmission(cluster, desired, path);
         });

@@ -32,8 +32,8 @@ final class Privileges {
         if (allowed) {
             return List.of();
         }
-        Set<String> asked = PodPrivileges.of(spec);
-        if (asked.isEmpty()) {
+        Set<String> requested = PodPrivileges.of(spec);
+        if (requested.isEmpty()) {
             return List.of();
         }
         Set<String> had = new HashSet<>();
@@ -44,7 +44,7 @@ final class Privileges {
         resources.all(Pod.class).stream()
                 .flatMap(pod -> Optional.ofNullable(pod.getSpec()).stream())
                 .forEach(pod -> had.addAll(PodPrivileges.of(pod)));
-        return asked.stream()
+        return requested.stream()
                 .filter(privilege -> !had.contains(privilege))
                 .map(privilege ->
                         "spec.podTemplate.spec." + privilege + " is a privileged setting, which requires " + SETTING)

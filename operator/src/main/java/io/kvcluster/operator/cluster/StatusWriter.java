@@ -50,21 +50,21 @@ final class StatusWriter {
         if (isCurrent(cluster, status)) {
             return;
         }
-        KvCluster answer = new KvCluster();
-        answer.getMetadata().setName(cluster.getMetadata().getName());
-        answer.getMetadata().setNamespace(cluster.getMetadata().getNamespace());
-        answer.setStatus(status);
+        KvCluster response = new KvCluster();
+        response.getMetadata().setName(cluster.getMetadata().getName());
+        response.getMetadata().setNamespace(cluster.getMetadata().getNamespace());
+        response.setStatus(status);
         PrimaryUpdateAndCacheUtils.updateAndCacheResource(
-                cluster, context, _ -> answer, fresh -> apply(fresh, context));
+                cluster, context, _ -> response, fresh -> apply(fresh, context));
     }
 
-    private KvCluster apply(KvCluster answer, Context<KvCluster> context) {
+    private KvCluster apply(KvCluster response, Context<KvCluster> context) {
         PatchContext how = new PatchContext.Builder()
                 .withForce(true)
                 .withFieldManager(context.getControllerConfiguration().fieldManager())
                 .withPatchType(PatchType.SERVER_SIDE_APPLY)
                 .build();
-        GenericKubernetesResource known = definition.withDeclaredFields(answer);
+        GenericKubernetesResource known = definition.withDeclaredFields(response);
         try {
             GenericKubernetesResource written =
                     context.getClient().resource(known).subresource("status").patch(how);

@@ -277,12 +277,12 @@ final class StepRunner {
     private List<Wait> push(ClusterKey key, Step.PushRing push) {
         List<Wait> failures = new ArrayList<>();
         try (ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor()) {
-            Map<NodeTarget, Future<PushOutcome>> answers = new LinkedHashMap<>();
+            Map<NodeTarget, Future<PushOutcome>> responses = new LinkedHashMap<>();
             push.targets()
                     .forEach(target ->
-                            answers.put(target, calls.submit(() -> nodes.push(key, target, push.publication()))));
-            answers.forEach((target, answer) -> {
-                switch (outcome(answer)) {
+                            responses.put(target, calls.submit(() -> nodes.push(key, target, push.publication()))));
+            responses.forEach((target, response) -> {
+                switch (outcome(response)) {
                     case PushOutcome.Acknowledged _ -> {}
                     case PushOutcome.Failed(String why) ->
                         failures.add(new Wait(

@@ -89,18 +89,18 @@ public final class Console implements AutoCloseable {
 
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
-            ConsoleResponse answer = admit(exchange);
+            ConsoleResponse response = admit(exchange);
             Headers headers = exchange.getResponseHeaders();
-            headers.set("Content-Type", answer.contentType());
+            headers.set("Content-Type", response.contentType());
             headers.set("Cache-Control", "no-store");
             headers.set("X-Content-Type-Options", "nosniff");
             headers.set("Referrer-Policy", "no-referrer");
             headers.set("Content-Security-Policy", Page.DENY_ALL_POLICY);
-            answer.headers().forEach(headers::set);
-            boolean bodiless = exchange.getRequestMethod().equals("HEAD") || answer.body().length == 0;
-            exchange.sendResponseHeaders(answer.code(), bodiless ? -1 : answer.body().length);
+            response.headers().forEach(headers::set);
+            boolean bodiless = exchange.getRequestMethod().equals("HEAD") || response.body().length == 0;
+            exchange.sendResponseHeaders(response.code(), bodiless ? -1 : response.body().length);
             if (!bodiless) {
-                exchange.getResponseBody().write(answer.body());
+                exchange.getResponseBody().write(response.body());
             }
         }
     }

@@ -70,9 +70,9 @@ record Problem(Reason reason, String detail, Map<String, Object> extensions) {
         json.put("reason", reason.name());
         json.putAll(extensions);
         json.put("retryable", retryable);
-        ConsoleResponse answer =
+        ConsoleResponse response =
                 new ConsoleResponse(reason.code(), "application/problem+json", Json.bytes(json), Map.of());
-        return retryable ? answer.with("Retry-After", "1") : answer;
+        return retryable ? response.with("Retry-After", "1") : response;
     }
 
     private static String shortened(String value) {

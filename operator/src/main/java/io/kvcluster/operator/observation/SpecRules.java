@@ -190,14 +190,14 @@ public final class SpecRules {
         if (spec.resources() == null) {
             return;
         }
-        spec.resources().requests().forEach((name, asked) -> {
-            Optional<BigDecimal> request = amount("requests", name, asked);
+        spec.resources().requests().forEach((name, requested) -> {
+            Optional<BigDecimal> request = amount("requests", name, requested);
             Optional<BigDecimal> limit = Optional.ofNullable(
                             spec.resources().limits().get(name))
                     .flatMap(most -> amount("limits", name, most));
             require(
                     request.isEmpty() || limit.isEmpty() || request.get().compareTo(limit.get()) <= 0,
-                    "spec.resources.requests." + name + " is " + asked + " but must be at most the limit, "
+                    "spec.resources.requests." + name + " is " + requested + " but must be at most the limit, "
                             + spec.resources().limits().get(name));
         });
         spec.resources().limits().forEach((name, most) -> {

@@ -22,10 +22,10 @@ final class ContainerResources {
 
     /** Returns spec.resources, before the pod template overlay is applied. */
     static ResourceRequirements of(KvClusterSpec spec) {
-        Resources asked = Optional.ofNullable(spec.resources()).orElseGet(() -> new Resources(Map.of(), Map.of()));
+        Resources requested = Optional.ofNullable(spec.resources()).orElseGet(() -> new Resources(Map.of(), Map.of()));
         return new ResourceRequirementsBuilder()
-                .withRequests(asked.requests())
-                .withLimits(asked.limits())
+                .withRequests(requested.requests())
+                .withLimits(requested.limits())
                 .build();
     }
 

@@ -79,19 +79,19 @@ public final class NodeStatefulSet {
 
     /** Hashes the spec fields that affect pods. Pods with a different hash are restarted one at a time. */
     public static String podHash(KvClusterSpec spec) {
-        Map<String, Object> asked = new TreeMap<>();
-        asked.put("image", String.valueOf(spec.image()));
-        asked.put("imagePullPolicy", spec.imagePullPolicy().name());
-        asked.put("durability", durability(spec));
+        Map<String, Object> requested = new TreeMap<>();
+        requested.put("image", String.valueOf(spec.image()));
+        requested.put("imagePullPolicy", spec.imagePullPolicy().name());
+        requested.put("durability", durability(spec));
         if (spec.resources() != null) { // only when set, so that the hash of older pods does not change
-            asked.put("resources", spec.resources());
+            requested.put("resources", spec.resources());
         }
         if (spec.electionTimeoutMillis() != null) {
-            asked.put("electionTimeoutMillis", spec.electionTimeoutMillis());
+            requested.put("electionTimeoutMillis", spec.electionTimeoutMillis());
         }
-        asked.put("podTemplate", spec.podTemplate() == null ? Map.of() : spec.podTemplate());
+        requested.put("podTemplate", spec.podTemplate() == null ? Map.of() : spec.podTemplate());
         return Hashing.sha256()
-                .hashString(Serialization.asJson(asked), StandardCharsets.UTF_8)
+                .hashString(Serialization.asJson(requested), StandardCharsets.UTF_8)
                 .toString()
                 .substring(0, 16);
     }

@@ -49,19 +49,19 @@ public final class ObjectDiff {
      * Returns the path of the first field that admission control changed. Empty if there is none or the response has a
      * different desired hash.
      */
-    public static Optional<String> byAdmission(HasMetadata sent, HasMetadata answer) {
-        return hasSameHash(sent, answer) ? between(sent, answer) : Optional.empty();
+    public static Optional<String> byAdmission(HasMetadata sent, HasMetadata response) {
+        return hasSameHash(sent, response) ? between(sent, response) : Optional.empty();
     }
 
     /**
      * Returns the desired object, annotated with the fingerprint of its admitted form. An object in that form counts as
      * matching.
      */
-    public static <T extends HasMetadata> T withAdmissionMark(T sent, HasMetadata answer) {
+    public static <T extends HasMetadata> T withAdmissionMark(T sent, HasMetadata response) {
         T marked = Serialization.clone(sent);
         Map<String, String> annotations =
                 new LinkedHashMap<>(marked.getMetadata().getAnnotations());
-        annotations.put(Labels.ADMITTED, fingerprint(sent, answer));
+        annotations.put(Labels.ADMITTED, fingerprint(sent, response));
         marked.getMetadata().setAnnotations(annotations);
         return marked;
     }

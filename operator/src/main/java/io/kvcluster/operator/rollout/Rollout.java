@@ -282,11 +282,11 @@ public final class Rollout {
     }
 
     private Optional<Shortfall> shortfall(int partition, List<Member> replicas, int required, Member leaving) {
-        boolean its = replicas.stream().anyMatch(replica -> replica.getIndex() == leaving.getIndex());
+        boolean other = replicas.stream().anyMatch(replica -> replica.getIndex() == leaving.getIndex());
         long others = replicas.stream()
                 .filter(replica -> replica.getIndex() != leaving.getIndex() && observation.isCaughtUp(replica))
                 .count();
-        return its && others < required ? Optional.of(new Shortfall(partition, others, required)) : Optional.empty();
+        return other && others < required ? Optional.of(new Shortfall(partition, others, required)) : Optional.empty();
     }
 
     /**

@@ -234,13 +234,13 @@ public final class Pvcs {
     /** A controller that has not observed the scale-down yet may still recreate the pod. */
     private static boolean mayStart(StatefulSet set, String claim) {
         String prefix = Names.claim(set.getMetadata().getName()) + "-";
-        boolean its = claim.startsWith(prefix)
+        boolean other = claim.startsWith(prefix)
                 && claim.substring(prefix.length()).chars().allMatch(Character::isDigit);
         boolean knows = set.getStatus() != null
                 && Objects.equals(
                         set.getStatus().getObservedGeneration(),
                         set.getMetadata().getGeneration());
-        return its && (!knows || PodLayout.ordinal(claim) < set.getSpec().getReplicas());
+        return other && (!knows || PodLayout.ordinal(claim) < set.getSpec().getReplicas());
     }
 
     private static boolean isQuarantined(PersistentVolumeClaim claim) {

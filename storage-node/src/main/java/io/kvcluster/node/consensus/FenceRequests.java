@@ -34,12 +34,12 @@ final class FenceRequests {
         ReadListener leader = new ReadListener() {
             @Override
             public void onRecord(RecordView held) {
-                FenceAnswer.Builder answer = FenceAnswer.newBuilder();
+                FenceAnswer.Builder response = FenceAnswer.newBuilder();
                 byte[] encoded = held.encoded();
                 if (encoded != null) {
-                    answer.setRecord(UnsafeByteOperations.unsafeWrap(encoded));
+                    response.setRecord(UnsafeByteOperations.unsafeWrap(encoded));
                 }
-                request.respond(PeerMessage.newBuilder().setFenceAnswer(answer));
+                request.respond(PeerMessage.newBuilder().setFenceAnswer(response));
             }
 
             @Override

@@ -39,19 +39,19 @@ final class FollowedLeaders {
             throw new MalformedMessageException("leadership check for " + groups + " groups has "
                     + check.getRingsCount() + " ring epochs and " + check.getElectionsCount() + " election numbers");
         }
-        ConfirmAnswer.Builder answer = ConfirmAnswer.newBuilder();
+        ConfirmAnswer.Builder response = ConfirmAnswer.newBuilder();
         for (int i = 0; i < groups; i++) {
             Raft.FollowedLeader followed = of(check.getPartitions(i));
             if (followed != null
                     && followed.term().epoch() == check.getRings(i)
                     && followed.term().election() == check.getElections(i)
                     && followed.leader().equals(request.storeId())) {
-                answer.addLives(1 + followed.generation());
+                response.addLives(1 + followed.generation());
             } else {
-                answer.addLives(0);
+                response.addLives(0);
             }
         }
-        request.respond(PeerMessage.newBuilder().setConfirmAnswer(answer));
+        request.respond(PeerMessage.newBuilder().setConfirmAnswer(response));
     }
 
     private Raft.@Nullable FollowedLeader of(int partition) {

@@ -80,7 +80,7 @@ final class GroupStats implements GroupEvents {
         return standing == null ? null : standing.leader();
     }
 
-    Optional<String> leaderOfMost() {
+    Optional<String> majorityLeader() {
         Map<String, Integer> leads = new HashMap<>();
         int all = 0;
         for (int partition = 0; partition < groups.length(); partition++) {

@@ -144,11 +144,11 @@ final class KeyPromotion {
                         context.clock().nanos() + REQUEST_TIMEOUT_NANOS,
                         new PeerResponseListener() {
                             @Override
-                            public void onResponse(PeerMessage answer) {
+                            public void onResponse(PeerMessage response) {
                                 KeyPromotion.this.onResponse(
                                         member,
                                         PeerValueDecoder.bytes(
-                                                answer.getFenceAnswer().getRecord()),
+                                                response.getFenceAnswer().getRecord()),
                                         true);
                             }
 

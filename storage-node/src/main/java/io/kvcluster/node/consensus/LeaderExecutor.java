@@ -72,7 +72,7 @@ final class LeaderExecutor {
         if (!mayServe(callback) || isRefused(callback, replica.writeObstacle(write.value() != null))) {
             return;
         }
-        RecordMeta current = requireOwned(write.key(), callback, () -> tryWrite(write, callback));
+        RecordMeta current = ownedMetaOrPromote(write.key(), callback, () -> tryWrite(write, callback));
         if (current == null) {
             return;
         }
@@ -244,7 +244,7 @@ final class LeaderExecutor {
     }
 
     private void tryRead(Key key, Callback callback) {
-        if (mayServe(callback) && requireOwned(key, callback, () -> tryRead(key, callback)) != null) {
+        if (mayServe(callback) && ownedMetaOrPromote(key, callback, () -> tryRead(key, callback)) != null) {
             afterReadIndex(
                     callback,
                     () -> whenPromotionCommitted(
@@ -302,7 +302,7 @@ final class LeaderExecutor {
      * @param retry repeats the operation afterwards
      */
     private void deleteExpired(Key key, RecordMeta expired, Callback callback, Runnable retry) {
-        RecordMeta current = requireOwned(key, callback, retry);
+        RecordMeta current = ownedMetaOrPromote(key, callback, retry);
         if (current == null) {
             return;
         }
@@ -347,7 +347,7 @@ final class LeaderExecutor {
      * Returns the latest metadata of a key that the group owns. Otherwise returns null, after either refusing the
      * operation or scheduling {@code again} to run once the key is promoted.
      */
-    private @Nullable RecordMeta requireOwned(Key key, Callback callback, Runnable retry) {
+    private @Nullable RecordMeta ownedMetaOrPromote(Key key, Callback callback, Runnable retry) {
         if (!replica.isLeader()) {
             callback.refused(LeaderRefusal.NOT_THE_LEADER);
             return null;

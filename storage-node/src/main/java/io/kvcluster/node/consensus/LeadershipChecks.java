@@ -76,8 +76,8 @@ final class LeadershipChecks {
         PeerMessage.Builder message = PeerMessage.newBuilder().setConfirmRequest(request);
         peers.sendRequest(peer, message, loop, clock.nanos() + TIMEOUT_NANOS, new PeerResponseListener() {
             @Override
-            public void onResponse(PeerMessage answer) {
-                complete(peer, checks, answer.getConfirmAnswer());
+            public void onResponse(PeerMessage response) {
+                complete(peer, checks, response.getConfirmAnswer());
             }
 
             @Override
@@ -87,10 +87,10 @@ final class LeadershipChecks {
         });
     }
 
-    private void complete(String peer, List<Check> checks, ConfirmAnswer answer) {
+    private void complete(String peer, List<Check> checks, ConfirmAnswer response) {
         for (int i = 0; i < checks.size(); i++) {
             Check check = checks.get(i);
-            long generation = i < answer.getLivesCount() ? answer.getLives(i) : 0;
+            long generation = i < response.getLivesCount() ? response.getLives(i) : 0;
             if (generation > 0) {
                 check.listener().confirmed(peer, generation - 1);
             } else {

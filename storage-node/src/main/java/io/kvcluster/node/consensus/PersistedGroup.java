@@ -150,8 +150,8 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
                 List.of());
     }
 
-    private static GroupState.Builder incomplete(GroupState.Builder state, long life, long epoch) {
-        return state.setReplica(RaftCodec.encode(new Message.ReplicaState(life, false)))
+    private static GroupState.Builder incomplete(GroupState.Builder state, long generation, long epoch) {
+        return state.setReplica(RaftCodec.encode(new Message.ReplicaState(generation, false)))
                 .setLossEpoch(epoch);
     }
 

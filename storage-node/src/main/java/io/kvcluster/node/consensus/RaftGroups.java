@@ -269,8 +269,8 @@ public final class RaftGroups implements GroupLeaders {
      * The store that leads more than half of the local groups. After a failover, the new leader becomes known one
      * partition at a time. Thread-safe.
      */
-    public Optional<String> leaderOfMost() {
-        return stats.leaderOfMost();
+    public Optional<String> majorityLeader() {
+        return stats.majorityLeader();
     }
 
     private LoopRaftGroups loopOf(int partition) {
@@ -295,13 +295,13 @@ public final class RaftGroups implements GroupLeaders {
     }
 
     @Override
-    public void read(int partition, Key key, Callback answer) {
-        loopOf(partition).read(partition, key, answer);
+    public void read(int partition, Key key, Callback response) {
+        loopOf(partition).read(partition, key, response);
     }
 
     @Override
-    public void write(int partition, Write write, Callback answer) {
-        loopOf(partition).write(partition, write, answer);
+    public void write(int partition, Write write, Callback response) {
+        loopOf(partition).write(partition, write, response);
     }
 
     @Override

@@ -135,7 +135,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     }
 
     /** @param first the index of the first entry in {@code arriving} */
-    private void step(Event event, long first, List<RaftEntry> arriving) {
+    private void step(Event event, long first, List<RaftEntry> newEntries) {
         boolean wasComplete = core.isComplete();
         List<Effect> effects = core.step(event);
         if (!wasComplete && context.storeId().equals(core.leader())) {
@@ -143,13 +143,13 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         }
         context.followed().publish(partition, core.followed());
         for (Effect effect : effects) {
-            execute(effect, first, arriving);
+            execute(effect, first, newEntries);
         }
     }
 
-    private void execute(Effect effect, long first, List<RaftEntry> arriving) {
+    private void execute(Effect effect, long first, List<RaftEntry> newEntries) {
         switch (effect) {
-            case Effect.Persist persist -> persist(persist, first, arriving);
+            case Effect.Persist persist -> persist(persist, first, newEntries);
             case Effect.Send(String to, Message message) -> sender.send(to, message);
             case Effect.Commit(long upTo) -> applier.commit(upTo);
             case Effect.Readable(long index, List<Long> readable) ->
@@ -271,11 +271,11 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     }
 
     void receive(String from, ByteString message) throws MalformedMessageException {
-        List<RaftEntry> arriving = new ArrayList<>(1);
-        Message decoded = RaftCodec.decode(message, (after, sent) -> entries.decodeAll(after, sent, arriving));
+        List<RaftEntry> newEntries = new ArrayList<>(1);
+        Message decoded = RaftCodec.decode(message, (after, sent) -> entries.decodeAll(after, sent, newEntries));
         if (decoded instanceof Message.Append append) {
-            Message accepted = trimToCapacity(append, arriving);
-            run(() -> step(new Event.Received(from, accepted), append.previous().index() + 1, arriving));
+            Message accepted = trimToCapacity(append, newEntries);
+            run(() -> step(new Event.Received(from, accepted), append.previous().index() + 1, newEntries));
         } else if (decoded != null) {
             if (decoded instanceof Message.PreVote) {
                 checkLeaderLink(); // the sender may have noticed the leader's failure first
@@ -285,14 +285,16 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     }
 
     /** The append up to the first new value for which this replica has no memory or disk space. The leader sends the rest again. */
-    private Message.Append trimToCapacity(Message.Append append, List<RaftEntry> arriving) {
+    private Message.Append trimToCapacity(Message.Append append, List<RaftEntry> newEntries) {
         boolean noMemory = context.memory().isExhausted();
         if (!noMemory && context.space().get() != LogSpace.EXHAUSTED) {
             return append;
         }
-        for (int i = 0; i < arriving.size(); i++) {
+        for (int i = 0; i < newEntries.size(); i++) {
             long index = append.previous().index() + 1 + i;
-            if (arriving.get(i).hasValue && index > entries.last() && (noMemory || !isNeededToCommit(index, append))) {
+            if (newEntries.get(i).hasValue
+                    && index > entries.last()
+                    && (noMemory || !isNeededToCommit(index, append))) {
                 declined |= !noMemory;
                 return append.truncated(i);
             }
@@ -307,7 +309,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     // --- persistence
 
-    private void persist(Effect.Persist persist, long first, List<RaftEntry> arriving) {
+    private void persist(Effect.Persist persist, long first, List<RaftEntry> newEntries) {
         if (persist.start().index() > entries.last()
                 || (persist.truncateFrom() > 0
                         && persist.truncateFrom() <= persist.start().index())) {
@@ -320,8 +322,8 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         List<ByteBuffer> bytes = new ArrayList<>(persist.entries().size());
         for (int i = 0; i < persist.entries().size(); i++) {
             long at = persist.first() + i - first;
-            RaftEntry entry = at >= 0 && at < arriving.size()
-                    ? arriving.get((int) at)
+            RaftEntry entry = at >= 0 && at < newEntries.size()
+                    ? newEntries.get((int) at)
                     : RaftEntry.noOp(persist.entries().get(i).term());
             entries.add(entry);
             bytes.add(entry.bytes().asReadOnlyByteBuffer());
@@ -473,7 +475,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     @Nullable LeaderRefusal writeObstacle(boolean hasValue) {
         acceptsValues = acceptsValues || members.canCommit(this::hasSpace);
         if (!acceptsValues && !canCommit()) {
-            return whyNoCommit();
+            return commitRefusal();
         }
         if (!hasValue) {
             return context.memory().isExhausted() ? LeaderRefusal.OVERLOADED : null;
@@ -486,11 +488,11 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     /** Why this leader cannot serve a read now; null if it can. Reads need one committed entry of its term. */
     @Nullable LeaderRefusal readObstacle() {
-        return core.servesReads() || (canCommit() && !isStalled()) ? null : whyNoCommit();
+        return core.servesReads() || (canCommit() && !isStalled()) ? null : commitRefusal();
     }
 
     /** A leader that reaches too few replicas to stay in office may be replaced in a moment. */
-    private LeaderRefusal whyNoCommit() {
+    private LeaderRefusal commitRefusal() {
         return members.canConfirm(context.peers()::isUp)
                 ? LeaderRefusal.TOO_FEW_REPLICAS
                 : LeaderRefusal.NOT_THE_LEADER;

@@ -105,11 +105,12 @@ public final class Coordinator implements CommandHandler, KeyLister {
             done.accept(notServing());
             return;
         }
-        String outOfStep = node.peers().clockSkewReason();
-        if (outOfStep == null) {
+        String clockSkewReason = node.peers().clockSkewReason();
+        if (clockSkewReason == null) {
             execute(command, ring, done);
         } else {
-            done.accept(new Outcome.NotApplied(Reason.CLOCK_SKEW, true, "node " + node.name() + ": " + outOfStep));
+            done.accept(
+                    new Outcome.NotApplied(Reason.CLOCK_SKEW, true, "node " + node.name() + ": " + clockSkewReason));
         }
     }
 
@@ -143,18 +144,16 @@ public final class Coordinator implements CommandHandler, KeyLister {
     }
 
     @Override
-    public void list(Query question, Consumer<Result> done) {
+    public void list(Query request, Consumer<Result> done) {
         Ring ring = rings.get();
         if (closed != null || ring == null) {
             done.accept(new Result.Refused(notServing()));
-        } else if (question.partition() >= replicas.size()) {
+        } else if (request.partition() >= replicas.size()) {
             done.accept(new Result.Refused(new Outcome.NotApplied(
                     Reason.INVALID_PARAMETER,
                     false,
-                    "partition is " + question.partition() + ", but must be 0.." + (replicas.size() - 1))));
-        } else if (!lanes.get(question.partition() % lanes.size())
-                .loop
-                .offer(() -> listing.list(question, ring, done))) {
+                    "partition is " + request.partition() + ", but must be 0.." + (replicas.size() - 1))));
+        } else if (!lanes.get(request.partition() % lanes.size()).loop.offer(() -> listing.list(request, ring, done))) {
             done.accept(new Result.Refused(overloaded()));
         }
     }
@@ -172,9 +171,9 @@ public final class Coordinator implements CommandHandler, KeyLister {
         if (command.request().condition() != null) {
             return ConsistencyLevel.STRONG;
         }
-        ConsistencyLevel asked = command.request().level();
-        return asked != null
-                ? asked
+        ConsistencyLevel requested = command.request().level();
+        return requested != null
+                ? requested
                 : ConsistencyLevel.valueOf(ring.defaults().getConsistency().toUpperCase(java.util.Locale.ROOT));
     }
 }

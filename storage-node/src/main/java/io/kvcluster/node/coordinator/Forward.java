@@ -69,8 +69,8 @@ final class Forward {
                         execution.deadlineNanos(),
                         new PeerResponseListener() {
                             @Override
-                            public void onResponse(PeerMessage answer) {
-                                execution.complete(atRequestedLevel(ForwardCodec.decode(answer.getForwardAnswer())));
+                            public void onResponse(PeerMessage response) {
+                                execution.complete(atRequestedLevel(ForwardCodec.decode(response.getForwardAnswer())));
                             }
 
                             @Override

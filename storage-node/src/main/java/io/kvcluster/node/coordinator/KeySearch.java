@@ -61,11 +61,11 @@ final class KeySearch implements KeyFinder {
     }
 
     @Override
-    public void find(Query question, Consumer<Result> done) {
+    public void find(Query request, Consumer<Result> done) {
         Ring ring = rings.get();
         if (ring == null) {
             done.accept(refused(Reason.NO_RING, "node " + name + " has no ring yet"));
-        } else if (!loop.offer(() -> new Search(question, ring, done).start())) {
+        } else if (!loop.offer(() -> new Search(request, ring, done).start())) {
             done.accept(refused(
                     Reason.OVERLOADED,
                     "node " + name + " is overloaded: too many operations in flight; retry with backoff"));

@@ -142,17 +142,17 @@ final class LeaderRequest implements GroupLeaders.Callback {
     @Override
     public void read(@Nullable KeyRecord record, long decidedMillis) {
         execution.trace().responded(node.name());
-        finish(node.contexts().read(execution.command().key(), record, decidedMillis, service()));
+        finish(node.contexts().read(execution.command().key(), record, decidedMillis, servingInfo()));
     }
 
     @Override
     public void written(KeyRecord record) {
         execution.trace().responded(node.name());
         finish(new Outcome.Applied(
-                record.greatestHlc(), node.contexts().token(execution.command().key(), record), service()));
+                record.greatestHlc(), node.contexts().token(execution.command().key(), record), servingInfo()));
     }
 
-    private Outcome.ServingInfo service() {
+    private Outcome.ServingInfo servingInfo() {
         Ring ring = node.rings().current();
         int partition = execution.partition();
         ConsistencyLevel level = ring.hasSingleLeader(partition) ? execution.level() : ConsistencyLevel.STRONG;
@@ -244,8 +244,8 @@ final class LeaderRequest implements GroupLeaders.Callback {
                         execution.deadlineNanos(),
                         new PeerResponseListener() {
                             @Override
-                            public void onResponse(PeerMessage answer) {
-                                handleOutcome(ForwardCodec.decode(answer.getForwardAnswer()));
+                            public void onResponse(PeerMessage response) {
+                                handleOutcome(ForwardCodec.decode(response.getForwardAnswer()));
                             }
 
                             @Override
@@ -339,21 +339,21 @@ final class LeaderRequest implements GroupLeaders.Callback {
         if (!finished) {
             finished = true;
             deadline.cancel();
-            end(outcome);
+            completeWhenLocallyVisible(outcome);
         }
     }
 
     /**
      * A read at level local must see an earlier write at that level, so wait until the local replica has applied it.
      */
-    private void end(Outcome outcome) {
+    private void completeWhenLocallyVisible(Outcome outcome) {
         boolean late = execution.level() == ConsistencyLevel.LOCAL
                 && outcome instanceof Outcome.Applied applied
                 && node.rings().current().isHolder(execution.partition(), node.storeId())
                 && !groups.holds(execution.partition(), execution.command().key(), applied.version())
                 && node.clock().nanos() < execution.deadlineNanos();
         if (late) {
-            execution.loop().schedule(node.settings().retryAfterNanos(), () -> end(outcome));
+            execution.loop().schedule(node.settings().retryAfterNanos(), () -> completeWhenLocallyVisible(outcome));
         } else {
             execution.complete(outcome);
         }

@@ -52,8 +52,8 @@ final class LocalKeys {
                 request -> find(
                         request.message().getKeysQuestion(),
                         request.epoch(),
-                        answer -> request.respond(
-                                PeerMessage.newBuilder().setEpoch(epoch()).setKeysAnswer(answer))));
+                        response -> request.respond(
+                                PeerMessage.newBuilder().setEpoch(epoch()).setKeysAnswer(response))));
     }
 
     private long epoch() {
@@ -66,47 +66,48 @@ final class LocalKeys {
      *
      * @param epoch the requester's ring epoch; partitions that changed since are omitted
      */
-    void find(KeysQuestion question, long epoch, Consumer<KeysAnswer> done) {
+    void find(KeysQuestion request, long epoch, Consumer<KeysAnswer> done) {
         if (epoch() < epoch) {
             done.accept(KeysAnswer.getDefaultInstance());
             return;
         }
         List<LoopScan> parts = new ArrayList<>();
         for (int loop = 0; loop < loops.size(); loop++) {
-            parts.add(new LoopScan(loop, question, epoch));
+            parts.add(new LoopScan(loop, request, epoch));
         }
         AtomicInteger working = new AtomicInteger(parts.size());
         Runnable ended = () -> {
             if (working.decrementAndGet() == 0) {
-                done.accept(joined(parts, limit(question)));
+                done.accept(joined(parts, limit(request)));
             }
         };
         parts.forEach(part -> part.next(ended));
     }
 
-    private static int limit(KeysQuestion question) {
-        return Math.clamp(Integer.toUnsignedLong(question.getLimit()), 1, Limits.KEYS_PER_PAGE);
+    private static int limit(KeysQuestion request) {
+        return Math.clamp(Integer.toUnsignedLong(request.getLimit()), 1, Limits.KEYS_PER_PAGE);
     }
 
     private static KeysAnswer joined(List<LoopScan> parts, int limit) {
         TreeMap<Key, FoundKeys.Found> all = new TreeMap<>();
-        KeysAnswer.Builder answer = KeysAnswer.newBuilder();
+        KeysAnswer.Builder response = KeysAnswer.newBuilder();
         boolean last = true;
         for (LoopScan part : parts) {
             all.putAll(part.found);
-            answer.addAllPartitions(part.covered).addAllLedPartitions(part.led);
+            response.addAllPartitions(part.covered).addAllLedPartitions(part.led);
             last &= !part.more;
         }
         long bytes = 0;
         for (FoundKeys.Found found : all.values()) {
             bytes += found.key().bytes().length;
-            if (answer.getKeysCount() == limit || (bytes > Limits.KEYS_PER_PAGE_BYTES && answer.getKeysCount() > 0)) {
+            if (response.getKeysCount() == limit
+                    || (bytes > Limits.KEYS_PER_PAGE_BYTES && response.getKeysCount() > 0)) {
                 last = false;
                 break;
             }
-            answer.addKeys(encode(found));
+            response.addKeys(encode(found));
         }
-        return answer.setLast(last).build();
+        return response.setLast(last).build();
     }
 
     private static FoundKey encode(FoundKeys.Found found) {

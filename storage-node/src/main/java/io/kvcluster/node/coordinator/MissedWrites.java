@@ -10,16 +10,16 @@ public interface MissedWrites {
      * @param record the complete encoded record
      * @param hlc the write's timestamp
      */
-    void missed(int partition, Key key, byte[] record, long hlc, String storeId);
+    void storeHint(int partition, Key key, byte[] record, long hlc, String storeId);
 
     /** This store may differ from the local replica, because a write missed its quorum or failed locally. */
-    void differs(int partition, String storeId);
+    void markDirty(int partition, String storeId);
 
     MissedWrites NONE = new MissedWrites() {
         @Override
-        public void missed(int partition, Key key, byte[] record, long hlc, String storeId) {}
+        public void storeHint(int partition, Key key, byte[] record, long hlc, String storeId) {}
 
         @Override
-        public void differs(int partition, String storeId) {}
+        public void markDirty(int partition, String storeId) {}
     };
 }

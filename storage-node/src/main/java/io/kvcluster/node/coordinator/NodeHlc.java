@@ -47,14 +47,14 @@ public final class NodeHlc implements HlcObserver, NodeTime {
     }
 
     @Override
-    public void recordIssued(long stamp) {
-        raise(greatest, stamp);
+    public void recordIssued(long timestamp) {
+        raise(greatest, timestamp);
     }
 
     @Override
-    public void advancePast(long stamp) {
-        raise(greatest, stamp);
-        raise(passed, stamp);
+    public void advancePast(long timestamp) {
+        raise(greatest, timestamp);
+        raise(passed, timestamp);
     }
 
     @Override
@@ -98,9 +98,9 @@ public final class NodeHlc implements HlcObserver, NodeTime {
         return Hlc.millis(hlc) - Hlc.millis(time) <= Limits.MAX_CLOCK_OFFSET_MILLIS;
     }
 
-    private static void raise(AtomicLong to, long stamp) {
+    private static void raise(AtomicLong to, long timestamp) {
         long seen = to.get();
-        while (seen < stamp && !to.compareAndSet(seen, stamp)) {
+        while (seen < timestamp && !to.compareAndSet(seen, timestamp)) {
             seen = to.get();
         }
     }

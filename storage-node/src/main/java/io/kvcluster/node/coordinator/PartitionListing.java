@@ -24,27 +24,27 @@ final class PartitionListing {
         this.barrier = barrier;
     }
 
-    void list(Query question, Ring ring, Consumer<Result> done) {
-        int partition = question.partition();
+    void list(Query request, Ring ring, Consumer<Result> done) {
+        int partition = request.partition();
         PartitionReplica replica = setup.replicas().get(partition);
         Refusal refusal = replica.repair().checkEpoch(ring.epoch());
-        if (refusal == Refusal.CANNOT_SAY && question.storedRecords()) {
+        if (refusal == Refusal.CANNOT_SAY && request.storedRecords()) {
             // The store joins the partition and has not started to copy it. Any records here are left over from an
             // earlier membership.
             Source source = new Source(node.storeId(), ring.changedEpoch(partition), false, true);
             done.accept(new Result.Page(List.of(), List.of(), true, ring.epoch(), source));
         } else if (refusal != null) {
             done.accept(refused(refusal, partition));
-        } else if (question.storedRecords()) {
+        } else if (request.storedRecords()) {
             Consumer<Refusal> failed = why -> done.accept(refused(why, partition));
-            new StoredRecordScan(node, setup.policies().get(), replica, question, ring, done, failed).start();
+            new StoredRecordScan(node, setup.policies().get(), replica, request, ring, done, failed).start();
         } else {
-            barrier.await(partition, includes -> done.accept(keys(question, ring, replica, includes)));
+            barrier.await(partition, includes -> done.accept(keys(request, ring, replica, includes)));
         }
     }
 
-    private Result keys(Query question, Ring ring, PartitionReplica replica, ListingBarrier.Includes includes) {
-        int partition = question.partition();
+    private Result keys(Query request, Ring ring, PartitionReplica replica, ListingBarrier.Includes includes) {
+        int partition = request.partition();
         if (includes == ListingBarrier.Includes.UNKNOWN) {
             return refused(
                     Reason.CANNOT_SAY,
@@ -54,7 +54,7 @@ final class PartitionListing {
         }
         Source source = new Source(
                 node.storeId(), ring.changedEpoch(partition), includes == ListingBarrier.Includes.ALL_COMMITTED, false);
-        return switch (replica.keys(question.after(), question.limit(), ring.epoch())) {
+        return switch (replica.keys(request.after(), request.limit(), ring.epoch())) {
             case ListedKeys.Page page -> new Result.Page(page.keys(), List.of(), page.last(), ring.epoch(), source);
             case ListedKeys.Refused refused -> refused(refused.why(), partition);
         };

@@ -80,8 +80,8 @@ final class PeerRequests {
         }
     }
 
-    private static void answer(PeerRequest request, ForwardAnswer answer) {
-        request.respond(PeerMessage.newBuilder().setForwardAnswer(answer));
+    private static void answer(PeerRequest request, ForwardAnswer response) {
+        request.respond(PeerMessage.newBuilder().setForwardAnswer(response));
     }
 
     private boolean isTraced(PeerRequest request) {
@@ -104,15 +104,15 @@ final class PeerRequests {
                         key,
                         request.epoch(),
                         dot -> {
-                            VersionAnswer.Builder answer =
+                            VersionAnswer.Builder response =
                                     VersionAnswer.newBuilder().setStatus(PeerStatus.OK);
                             if (dot != null) {
-                                answer.setGreatest(Dot.newBuilder()
+                                response.setGreatest(Dot.newBuilder()
                                         .setHlc(dot.hlc())
                                         .setStore(dot.actor().storeId())
                                         .setIncarnation(dot.actor().incarnation()));
                             }
-                            request.respond(PeerMessageBuilders.next().setVersionAnswer(answer));
+                            request.respond(PeerMessageBuilders.next().setVersionAnswer(response));
                         },
                         request::reject);
     }
@@ -125,16 +125,16 @@ final class PeerRequests {
         ReadListener listener = new ReadListener() {
             @Override
             public void onRecord(RecordView held) {
-                ReadAnswer.Builder answer = ReadAnswer.newBuilder()
+                ReadAnswer.Builder response = ReadAnswer.newBuilder()
                         .setStatus(PeerStatus.OK)
                         .setExists(held.meta() != null)
                         .setDigest(held.digest())
                         .setGeneration(replica.ownership(key, held).code());
                 byte[] encoded = held.encoded();
                 if (encoded != null) {
-                    answer.setRecord(UnsafeByteOperations.unsafeWrap(encoded));
+                    response.setRecord(UnsafeByteOperations.unsafeWrap(encoded));
                 }
-                request.respond(PeerMessageBuilders.next().setReadAnswer(answer));
+                request.respond(PeerMessageBuilders.next().setReadAnswer(response));
             }
 
             @Override
@@ -174,12 +174,12 @@ final class PeerRequests {
         WriteListener listener = new WriteListener() {
             @Override
             public void durable() {
-                WriteAnswer.Builder answer = WriteAnswer.newBuilder().setStatus(PeerStatus.OK);
+                WriteAnswer.Builder response = WriteAnswer.newBuilder().setStatus(PeerStatus.OK);
                 if (writeBack) {
-                    answer.setDigest(replica.repair().digest(key))
+                    response.setDigest(replica.repair().digest(key))
                             .setPauseMillis(replica.repair().pauseMillis());
                 }
-                request.respond(PeerMessageBuilders.next().setWriteAnswer(answer));
+                request.respond(PeerMessageBuilders.next().setWriteAnswer(response));
             }
 
             @Override

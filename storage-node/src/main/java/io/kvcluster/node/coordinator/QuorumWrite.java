@@ -85,9 +85,9 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
         writeLocally(write.withQueriedVersions(found));
     }
 
-    private void writeLocally(ClientWrite above) {
+    private void writeLocally(ClientWrite clientWrite) {
         assigningVersion = true;
-        replicaSet.local().coordinateWrite(key, above, replicaSet.ring().epoch(), this);
+        replicaSet.local().coordinateWrite(key, clientWrite, replicaSet.ring().epoch(), this);
     }
 
     @Override
@@ -139,7 +139,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
                         .setRecord(encoded));
         sendToReplica(replica, message, new PeerResponseListener() {
             @Override
-            public void onResponse(PeerMessage answer) {
+            public void onResponse(PeerMessage response) {
                 onAcknowledged(replica);
             }
 
@@ -254,7 +254,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
             replicaSet
                     .node()
                     .missed()
-                    .missed(
+                    .storeHint(
                             replicaSet.partition(),
                             key,
                             encoded.toByteArray(),
@@ -266,7 +266,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
     }
 
     private void markDirty(int replica) {
-        replicaSet.node().missed().differs(replicaSet.partition(), replicaSet.storeId(replica));
+        replicaSet.node().missed().markDirty(replicaSet.partition(), replicaSet.storeId(replica));
     }
 
     // --- 3. count W acknowledgements

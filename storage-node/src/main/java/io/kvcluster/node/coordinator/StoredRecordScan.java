@@ -52,14 +52,14 @@ final class StoredRecordScan {
             ReplicaSet.NodeServices node,
             ConflictPolicy policy,
             PartitionReplica replica,
-            Query question,
+            Query request,
             Ring ring,
             Consumer<Result> done,
             Consumer<Refusal> refused) {
         this.node = node;
         this.policy = policy;
         this.replica = replica;
-        this.question = question;
+        this.question = request;
         this.ring = ring;
         this.done = done;
         this.refused = refused;

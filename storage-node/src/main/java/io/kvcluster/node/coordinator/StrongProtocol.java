@@ -31,22 +31,22 @@ final class StrongProtocol implements Protocol {
     @Override
     public void serve(Execution execution, Ring ring) {
         boolean read = execution.command() instanceof Command.Get;
-        String obstacle = groups.obstacle();
-        boolean leaderless = (read || obstacle != null)
+        String raftUnavailableReason = groups.obstacle();
+        boolean leaderless = (read || raftUnavailableReason != null)
                 && !execution.isForLeader()
                 && !execution.isOwned()
                 && isLeaderless(execution);
-        String missing = leaderless ? obstacle : null;
-        boolean requested = execution.command().request().level() != null
+        String blockingReason = leaderless ? raftUnavailableReason : null;
+        boolean explicitlyStrong = execution.command().request().level() != null
                 || execution.command().request().condition() != null;
-        if (missing != null && !requested) {
+        if (blockingReason != null && !explicitlyStrong) {
             // strong is only the default here, and quorum is linearizable while no group has started
             quorums.serve(execution, ring);
-        } else if (missing != null) {
+        } else if (blockingReason != null) {
             execution.complete(new Outcome.NotApplied(
                     Reason.NOT_BUILT,
                     true,
-                    "level strong is unavailable until every member supports Raft: " + missing
+                    "level strong is unavailable until every member supports Raft: " + blockingReason
                             + "; use level quorum until then"));
         } else if (leaderless && read) {
             quorums.serve(execution, ring);

@@ -59,8 +59,8 @@ final class VersionQuery implements ReplicaRound.Request {
                         VersionQuestion.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(write.key.bytes())));
         write.sendToReplica(replica, message, new PeerResponseListener() {
             @Override
-            public void onResponse(PeerMessage answer) {
-                onPeerResponse(replica, answer.getVersionAnswer());
+            public void onResponse(PeerMessage response) {
+                onPeerResponse(replica, response.getVersionAnswer());
             }
 
             @Override

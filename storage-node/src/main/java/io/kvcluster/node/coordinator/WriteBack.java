@@ -108,11 +108,11 @@ final class WriteBack {
         }
     }
 
-    /** @param answeredBefore send only to replicas that responded to the read, which are preferred */
-    private void sendAsNeeded(KeyRecord merged, byte[] encoded, boolean answeredBefore) {
+    /** @param respondersOnly send only to replicas that responded to the read, which are preferred */
+    private void sendAsNeeded(KeyRecord merged, byte[] encoded, boolean respondersOnly) {
         for (int replica = 0; replica < replicas; replica++) {
             if (((holders | tried) & 1 << replica) == 0
-                    && (!answeredBefore || read.response(replica) != null)
+                    && (!respondersOnly || read.response(replica) != null)
                     && quorums.needsWriteBack(held, outstanding, replication, replica)) {
                 send(replica, merged, encoded);
             }

@@ -54,9 +54,9 @@ final class RepairClient {
                 setup.node().clock().nanos() + setup.config().requestTimeout().toNanos();
         PeerResponseListener listener = new PeerResponseListener() {
             @Override
-            public void onResponse(PeerMessage answer) {
-                charge(answer.getSerializedSize());
-                onSuccess.accept(answer);
+            public void onResponse(PeerMessage response) {
+                charge(response.getSerializedSize());
+                onSuccess.accept(response);
             }
 
             @Override

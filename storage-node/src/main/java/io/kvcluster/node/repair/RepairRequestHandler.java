@@ -151,19 +151,19 @@ final class RepairRequestHandler {
     private TreeAnswer treeResponse(RepairableReplica replica, TreeRequest request) {
         MerkleTree tree = replica.tree();
         int level = request.getLevel();
-        TreeAnswer.Builder answer = TreeAnswer.newBuilder();
+        TreeAnswer.Builder response = TreeAnswer.newBuilder();
         if (level < 0 || level >= tree.depth() - 1 || request.getNodesCount() > MAX_NODES_PER_REQUEST) {
-            return answer.setStatus(PeerStatus.PEER_FAILED).build();
+            return response.setStatus(PeerStatus.PEER_FAILED).build();
         }
         for (int node : request.getNodesList()) {
             if (node < 0 || node >= tree.width(level)) {
                 return TreeAnswer.newBuilder().setStatus(PeerStatus.PEER_FAILED).build();
             }
             for (int child = 0; child < tree.children(level, node); child++) {
-                answer.addChildren(tree.node(level + 1, node * MerkleTree.FAN_OUT + child));
+                response.addChildren(tree.node(level + 1, node * MerkleTree.FAN_OUT + child));
             }
         }
-        return answer.setStatus(PeerStatus.OK)
+        return response.setStatus(PeerStatus.OK)
                 .setPauseMillis(replica.pauseMillis())
                 .build();
     }
@@ -180,22 +180,22 @@ final class RepairRequestHandler {
         Optional<Key> after = request.getAfter().isEmpty()
                 ? Optional.empty()
                 : Optional.of(Key.of(request.getAfter().toByteArray()));
-        BucketAnswer.Builder answer = BucketAnswer.newBuilder();
+        BucketAnswer.Builder response = BucketAnswer.newBuilder();
         switch (replica.list(after, nodes, setup.config().sliceRows(), PAGE_BYTES, request.getCollectedUpTo())) {
-            case Listing.CannotSay _ -> answer.setStatus(PeerStatus.PEER_CANNOT_SAY);
+            case Listing.CannotSay _ -> response.setStatus(PeerStatus.PEER_CANNOT_SAY);
             case Listing.Page page -> {
-                answer.setStatus(PeerStatus.OK).setPauseMillis(replica.pauseMillis());
+                response.setStatus(PeerStatus.OK).setPauseMillis(replica.pauseMillis());
                 for (Entry entry : page.entries()) {
-                    answer.addKeys(KeyDigest.newBuilder()
+                    response.addKeys(KeyDigest.newBuilder()
                             .setKey(UnsafeByteOperations.unsafeWrap(entry.key().bytes()))
                             .setDigest(entry.digest())
                             .setGreatest(entry.greatest())
                             .setBytes(entry.bytes()));
                 }
-                page.upTo().ifPresent(key -> answer.setUpTo(UnsafeByteOperations.unsafeWrap(key.bytes())));
+                page.upTo().ifPresent(key -> response.setUpTo(UnsafeByteOperations.unsafeWrap(key.bytes())));
             }
         }
-        return answer.build();
+        return response.build();
     }
 
     private ExchangeDoneAnswer completeSession(String from, PartitionRepair partition, ExchangeDone request) {

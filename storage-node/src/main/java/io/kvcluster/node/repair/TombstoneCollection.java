@@ -62,13 +62,13 @@ final class TombstoneCollection {
         }
     }
 
-    private void onProbeResponse(ReplicaPair pair, ExchangeAnswer answer) {
-        if (answer.getSuspect()) {
+    private void onProbeResponse(ReplicaPair pair, ExchangeAnswer response) {
+        if (response.getSuspect()) {
             end();
             return;
         }
-        partition.watermark().recordPeerCoverage(pair.storeId, answer.getCoveredWithAll());
-        partition.watermark().recordPeerWatermark(pair.storeId, answer.getRepairedUpTo());
+        partition.watermark().recordPeerCoverage(pair.storeId, response.getCoveredWithAll());
+        partition.watermark().recordPeerWatermark(pair.storeId, response.getRepairedUpTo());
         if (--pendingProbes == 0) {
             collectSlice();
         }

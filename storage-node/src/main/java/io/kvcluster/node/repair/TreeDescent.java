@@ -71,9 +71,9 @@ final class TreeDescent {
                 .addAllNodes(requested)
                 .build();
         session.sendRequest(PeerMessage.newBuilder().setTreeRequest(request), message -> {
-            TreeAnswer answer = message.getTreeAnswer();
-            session.pause(answer.getPauseMillis());
-            if (!compare(level, requested, answer, differingChildren)) {
+            TreeAnswer response = message.getTreeAnswer();
+            session.pause(response.getPauseMillis());
+            if (!compare(level, requested, response, differingChildren)) {
                 session.fail("the peer returned the wrong number of tree nodes");
                 return;
             }
@@ -81,21 +81,21 @@ final class TreeDescent {
         });
     }
 
-    private boolean compare(int level, List<Integer> requested, TreeAnswer answer, List<Integer> differingChildren) {
+    private boolean compare(int level, List<Integer> requested, TreeAnswer response, List<Integer> differingChildren) {
         MerkleTree ours = replica.tree();
         int at = 0;
         for (int node : requested) {
             int children = ours.children(level, node);
-            if (at + children > answer.getChildrenCount()) {
+            if (at + children > response.getChildrenCount()) {
                 return false;
             }
             for (int child = 0; child < children; child++, at++) {
                 int index = node * MerkleTree.FAN_OUT + child;
-                if (answer.getChildren(at) != ours.node(level + 1, index)) {
+                if (response.getChildren(at) != ours.node(level + 1, index)) {
                     differingChildren.add(index);
                 }
             }
         }
-        return at == answer.getChildrenCount();
+        return at == response.getChildrenCount();
     }
 }

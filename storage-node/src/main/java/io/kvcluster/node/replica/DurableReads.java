@@ -53,7 +53,7 @@ final class DurableReads {
         return false;
     }
 
-    void queryVersion(Key key, Consumer<@Nullable Dot> answer, Consumer<Refusal> refused) {
+    void queryVersion(Key key, Consumer<@Nullable Dot> response, Consumer<Refusal> refused) {
         if (isSuspect()) {
             refused.accept(Refusal.CANNOT_SAY);
             return;
@@ -66,10 +66,10 @@ final class DurableReads {
                 } else if (!OwnershipRules.isLeaderless(meta)) {
                     refused.accept(Refusal.OWNED);
                 } else {
-                    answer.accept(meta.greatest().orElse(null));
+                    response.accept(meta.greatest().orElse(null));
                 }
             }
-            case Lookup.Absent _ -> answer.accept(null);
+            case Lookup.Absent _ -> response.accept(null);
             case Lookup.Unavailable _ -> refused.accept(Refusal.RECOVERING);
         }
     }

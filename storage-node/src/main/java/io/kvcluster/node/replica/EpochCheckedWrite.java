@@ -64,7 +64,7 @@ class EpochCheckedWrite implements WriteListener {
         return coordinator != null;
     }
 
-    void stamped(KeyRecord record, byte[] encoded) {
+    void versionAssigned(KeyRecord record, byte[] encoded) {
         if (coordinator != null) {
             coordinator.versionAssigned(record, encoded);
         }

@@ -208,7 +208,7 @@ final class KeyChanges {
             return;
         }
         state.inFlight.add(ticket);
-        write.stamped(append.record(), append.encoded());
+        write.versionAssigned(append.record(), append.encoded());
         if (ticket.durableSynchronously) {
             complete(key, state, ticket, null);
         }

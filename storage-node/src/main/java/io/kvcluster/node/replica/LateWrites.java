@@ -36,7 +36,7 @@ final class LateWrites {
      * A client's write from another coordinator. It is refused at or below the promise unless the current record covers
      * it.
      */
-    Change ofClient(KeyRecord incoming, Change change) {
+    Change refuseBelowPromise(KeyRecord incoming, Change change) {
         return incoming.greatestHlc() > promises.upTo()
                 ? change
                 : (meta, full) -> {

@@ -39,7 +39,7 @@ public final class MergeRules {
     }
 
     /** @param encoded the incoming record's bytes, reused if it is stored unchanged */
-    Change ofIncoming(KeyRecord incoming, byte[] encoded) {
+    Change incomingRecordChange(KeyRecord incoming, byte[] encoded) {
         return (meta, full) -> {
             if (meta == null) {
                 return new Decision.Append(incoming, encoded);
@@ -59,9 +59,9 @@ public final class MergeRules {
         };
     }
 
-    /** Like {@link #ofIncoming}, for the part of the record that remains after filtering. */
+    /** Like {@link #incomingRecordChange}, for the part of the record that remains after filtering. */
     Function<KeyRecord, Change> ofRest(KeyRecord incoming, byte[] encoded) {
-        return rest -> ofIncoming(
+        return rest -> incomingRecordChange(
                 rest, rest.siblings().size() == incoming.siblings().size() ? encoded : RecordCodec.encode(rest));
     }
 
@@ -86,7 +86,7 @@ public final class MergeRules {
         }
     }
 
-    Change ofClient(ClientWrite write) {
+    Change clientWriteChange(ClientWrite write) {
         return (meta, full) -> {
             // Read once: a new ring can change the policy at any time, and mixing two policies would lose siblings.
             ConflictPolicy policy = policies.get();

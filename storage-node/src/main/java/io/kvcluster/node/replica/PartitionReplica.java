@@ -24,7 +24,7 @@ public final class PartitionReplica {
     private final LateWrites lateWrites;
     private final KeyChanges changes;
     private final DurableReads reads;
-    private final LostDots forgotten;
+    private final LostDots lostDots;
     private final ReplicaLifecycle lifecycle;
     private final RepairWrites repairWrites;
     private final RepairableReplica repair;
@@ -32,32 +32,32 @@ public final class PartitionReplica {
 
     /** @param actor the author of the writes that this store coordinates */
     PartitionReplica(
-            ReplicaStorage copy,
+            ReplicaStorage storage,
             Actor actor,
             EpochGate gate,
             MergeRules merging,
             TimestampSource timestamps,
             ReplicaEvents events,
             LargeReads largeReads) {
-        this.gate = new PartitionGate(copy.partition(), gate, copy.store());
+        this.gate = new PartitionGate(storage.partition(), gate, storage.store());
         this.merging = merging;
         this.timestamps = timestamps;
-        this.records = copy.records();
-        this.forgotten = new LostDots(actor);
-        this.changes = new KeyChanges(copy, timestamps, forgotten, (before, after) -> {
+        this.records = storage.records();
+        this.lostDots = new LostDots(actor);
+        this.changes = new KeyChanges(storage, timestamps, lostDots, (before, after) -> {
             if (OwnershipRules.discardsLaterWrite(before, after, actor.storeId())) {
                 events.discardedByOwner();
             }
         });
-        this.reads = new DurableReads(copy, timestamps, largeReads);
-        this.lifecycle = new ReplicaLifecycle(copy, actor, changes);
-        Promises promises = new Promises(copy.store(), timestamps);
-        this.lateWrites = new LateWrites(copy.partition(), copy.store(), promises, events);
+        this.reads = new DurableReads(storage, timestamps, largeReads);
+        this.lifecycle = new ReplicaLifecycle(storage, actor, changes);
+        Promises promises = new Promises(storage.store(), timestamps);
+        this.lateWrites = new LateWrites(storage.partition(), storage.store(), promises, events);
         this.stateMachine =
-                new RaftStateMachine(copy, this.gate, merging, timestamps, changes, reads, lifecycle, lateWrites);
-        this.repairWrites = new RepairWrites(copy, this.gate, merging, lateWrites, changes, forgotten, lifecycle);
+                new RaftStateMachine(storage, this.gate, merging, timestamps, changes, reads, lifecycle, lateWrites);
+        this.repairWrites = new RepairWrites(storage, this.gate, merging, lateWrites, changes, lostDots, lifecycle);
         this.repair = new RepairableReplica(
-                copy, this.gate, timestamps, promises, lifecycle, changes, reads, repairWrites, stateMachine);
+                storage, this.gate, timestamps, promises, lifecycle, changes, reads, repairWrites, stateMachine);
     }
 
     /** The interface for anti-entropy repair. */
@@ -140,7 +140,8 @@ public final class PartitionReplica {
     public void write(Key key, KeyRecord incoming, byte[] encoded, long epoch, WriteListener listener) {
         Refusal refusal = gate.check(epoch);
         if (refusal == null) {
-            Change change = ofQuorum(key, lateWrites.ofClient(incoming, merging.ofIncoming(incoming, encoded)));
+            Change change = refuseIfRaftControlsKey(
+                    key, lateWrites.refuseBelowPromise(incoming, merging.incomingRecordChange(incoming, encoded)));
             changes.change(key, change, new EpochCheckedWrite(gate, epoch, listener));
         } else {
             listener.refused(refusal);
@@ -193,16 +194,16 @@ public final class PartitionReplica {
                 write.queried().greatestHlc(),
                 () -> changes.checkEpochAndChange(
                         key,
-                        ofQuorum(key, merging.ofClient(write)),
+                        refuseIfRaftControlsKey(key, merging.clientWriteChange(write)),
                         EpochCheckedWrite.coordinatedHere(gate, epoch, listener)));
     }
 
-    private Change ofQuorum(Key key, Change change) {
+    private Change refuseIfRaftControlsKey(Key key, Change change) {
         return OwnershipRules.guardQuorumWrite(() -> stateMachine.isClaimed(key) || gate.isWrittenByLeader(), change);
     }
 
     private @Nullable Refusal checkCanCoordinate(Key key) {
-        if (lifecycle.isEmptied() || (forgotten.has(key) && merging.keepsSiblings())) {
+        if (lifecycle.isEmptied() || (lostDots.has(key) && merging.keepsSiblings())) {
             // This actor lost some of its own versions, and the context of a new write would wrongly supersede them.
             return Refusal.CANNOT_SAY;
         }

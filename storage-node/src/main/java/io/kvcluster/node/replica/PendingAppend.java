@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingAppend {
     private final WriteListener first;
     /** Other writes that this append covers. Usually empty. */
-    private List<WriteListener> followers = List.of();
+    private List<WriteListener> coveredWrites = List.of();
 
     private List<Runnable> waiters = List.of();
 
@@ -36,10 +36,10 @@ final class PendingAppend {
     }
 
     void addCoveredWrite(WriteListener write) {
-        if (followers.isEmpty()) {
-            followers = new ArrayList<>();
+        if (coveredWrites.isEmpty()) {
+            coveredWrites = new ArrayList<>();
         }
-        followers.add(write);
+        coveredWrites.add(write);
     }
 
     void await(Runnable read) {
@@ -52,8 +52,8 @@ final class PendingAppend {
     /** @param refusal null if the append is durable */
     void complete(@Nullable Refusal refusal) {
         deliver(first, refusal);
-        if (!followers.isEmpty()) {
-            followers.forEach(follower -> deliver(follower, refusal));
+        if (!coveredWrites.isEmpty()) {
+            coveredWrites.forEach(follower -> deliver(follower, refusal));
         }
         waiters.forEach(Runnable::run);
     }

@@ -13,8 +13,8 @@ final class Promises {
     private final TimestampSource stamps;
     private long upTo;
 
-    Promises(RecordStore store, TimestampSource stamps) {
-        this.stamps = stamps;
+    Promises(RecordStore store, TimestampSource timestamps) {
+        this.stamps = timestamps;
         this.upTo = store.hlcFloor();
     }
 

@@ -324,7 +324,7 @@ public final class RaftStateMachine {
     public void store(Key key, KeyRecord record, byte[] encoded, WriteListener listener) {
         changes.change(
                 key,
-                lateWrites.ofGroup(record, merging.ofIncoming(record, encoded)),
+                lateWrites.ofGroup(record, merging.incomingRecordChange(record, encoded)),
                 EpochCheckedWrite.unchecked(gate, listener).with(SpacePriority.REPLACEMENT));
     }
 

@@ -63,7 +63,7 @@ final class RepairWrites {
 
     private Change ofOthers(KeyRecord incoming, byte[] encoded) {
         return incoming.ownership() != KeyOwnership.LEADERLESS
-                ? lateWrites.ofGroup(incoming, merging.ofIncoming(incoming, encoded))
+                ? lateWrites.ofGroup(incoming, merging.incomingRecordChange(incoming, encoded))
                 : lateWrites.ofRepair(incoming, merging.ofRest(incoming, encoded));
     }
 
@@ -72,7 +72,7 @@ final class RepairWrites {
         KeyRecord incoming = OwnershipRules.withoutFence(record);
         byte[] encoded = incoming.equals(record) ? bytes : RecordCodec.encode(incoming);
         Change change = incoming.ownership() != KeyOwnership.LEADERLESS
-                ? lateWrites.ofGroupFromReplacedMember(incoming, merging.ofIncoming(incoming, encoded))
+                ? lateWrites.ofGroupFromReplacedMember(incoming, merging.incomingRecordChange(incoming, encoded))
                 : OwnershipRules.guardRepair(
                         incoming, lateWrites.ofReplacedMember(incoming, merging.ofRest(incoming, encoded)));
         changes.checkEpochAndChange(key, change, new EpochCheckedWrite(gate, epoch, listener));
@@ -126,7 +126,7 @@ final class RepairWrites {
             this.key = key;
             this.listener = listener;
             byte[] encoded = RecordCodec.encode(found);
-            this.salvage = new Salvage(found, encoded, merging.ofIncoming(found, encoded), lostUpTo, dots -> {
+            this.salvage = new Salvage(found, encoded, merging.incomingRecordChange(found, encoded), lostUpTo, dots -> {
                 lifecycle.nextGeneration();
                 if (lostDots.add(key, dots)) {
                     storage.store().markWritesDiscarded();

@@ -34,16 +34,16 @@ public final class Replicas {
 
     /** Returns the replicas by partition. Partition p belongs to loop p mod the number of loops. */
     public static List<PartitionReplica> of(int partitions, List<Loop> loops, Shared shared) {
-        List<TimestampSource> stamps = new ArrayList<>();
+        List<TimestampSource> timestamps = new ArrayList<>();
         for (Loop loop : loops) {
-            stamps.add(new ReservedTimestamps(
+            timestamps.add(new ReservedTimestamps(
                     shared.clocks().get(), shared.actor(), shared.store(), loop, shared.time(), shared.suffix()));
         }
         List<LargeReads> largeReads = loops.stream().map(_ -> new LargeReads()).toList();
         List<PartitionReplica> replicas = new ArrayList<>();
         for (int p = 0; p < partitions; p++) {
             int loop = p % loops.size();
-            TimestampSource ofLoop = stamps.get(loop);
+            TimestampSource ofLoop = timestamps.get(loop);
             replicas.add(new PartitionReplica(
                     shared.findings().storageOf(p, shared.store(), loops.get(loop), shared.events()),
                     shared.actor(),

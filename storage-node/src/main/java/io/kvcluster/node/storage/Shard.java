@@ -187,7 +187,7 @@ final class Shard {
     }
 
     private void submit(LogEntry entry, Consumer<AppendResult> done) {
-        Refusal refusal = refusal(entry);
+        Refusal refusal = tryEnqueue(entry);
         if (refusal != null) {
             done.accept(new AppendResult.Refused(refusal));
         } else {
@@ -197,7 +197,7 @@ final class Shard {
     }
 
     /** Queues the entry in the log. Returns null on success, or the reason for rejecting it. */
-    private @Nullable Refusal refusal(LogEntry entry) {
+    private @Nullable Refusal tryEnqueue(LogEntry entry) {
         if (closing) {
             return Refusal.FAILED;
         }

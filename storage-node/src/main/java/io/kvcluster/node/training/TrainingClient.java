@@ -89,9 +89,9 @@ final class TrainingClient {
 
     /** Sends batched operations over a session, like the Java client. */
     private void runSession(Phase part) throws InterruptedException {
-        ResponseCollector answers = new ResponseCollector(part.level);
+        ResponseCollector responses = new ResponseCollector(part.level);
         StreamObserver<SessionRequests> requests =
-                KvServiceGrpc.newStub(channel).session(answers);
+                KvServiceGrpc.newStub(channel).session(responses);
         for (int round = 0; round < part.rounds && !isPastDeadline(); round++) {
             Map<Long, SessionRequest> open = new HashMap<>();
             for (int i = 0; i < OPERATIONS_PER_ROUND; i++) {
@@ -102,7 +102,7 @@ final class TrainingClient {
                 requests.onNext(SessionRequests.newBuilder()
                         .addAllRequests(open.values())
                         .build());
-                open.keySet().retainAll(answers.awaitResponses(open.size()));
+                open.keySet().retainAll(responses.awaitResponses(open.size()));
             }
         }
         requests.onCompleted();
@@ -211,9 +211,9 @@ final class TrainingClient {
         connection.getInputStream().readAllBytes();
     }
 
-    private static void check(boolean good, Object answer) {
+    private static void check(boolean good, Object response) {
         if (!good) {
-            throw new IllegalStateException("unexpected response: " + answer);
+            throw new IllegalStateException("unexpected response: " + response);
         }
     }
 

@@ -14,8 +14,8 @@ public record Dot(long hlc, Actor actor) implements Comparable<Dot> {
 
     @Override
     public int compareTo(Dot other) {
-        int byStamp = Long.compare(hlc, other.hlc);
-        return byStamp != 0 ? byStamp : actor.compareTo(other.actor);
+        int byTimestamp = Long.compare(hlc, other.hlc);
+        return byTimestamp != 0 ? byTimestamp : actor.compareTo(other.actor);
     }
 
     @Override

@@ -11,9 +11,9 @@ final class OwnershipOrder {
         if (mine == theirs || (mine != KeyOwnership.RELEASED && theirs != KeyOwnership.RELEASED)) {
             return mine.compareTo(theirs);
         }
-        int byStamp = Long.compare(left.greatestHlc(), right.greatestHlc());
-        if (byStamp != 0) {
-            return byStamp;
+        int byTimestamp = Long.compare(left.greatestHlc(), right.greatestHlc());
+        if (byTimestamp != 0) {
+            return byTimestamp;
         }
         // With equal timestamps, one record was derived from the released one: by a new promotion, or by a fence.
         return mine == KeyOwnership.OWNED || theirs == KeyOwnership.OWNED

@@ -65,30 +65,30 @@ public final class ForwardCodec {
     }
 
     public static ForwardAnswer encode(Outcome outcome) {
-        ForwardAnswer.Builder answer = ForwardAnswer.newBuilder();
+        ForwardAnswer.Builder response = ForwardAnswer.newBuilder();
         return switch (outcome) {
             case Outcome.Applied applied ->
-                answer.setWritten(ResponseCodec.encode(applied, 0)).build();
+                response.setWritten(ResponseCodec.encode(applied, 0)).build();
             case Outcome.Read read ->
                 ResponseCodec.newestLiveVersion(read)
-                        .map(shown -> answer.setGot(ResponseCodec.encode(read, shown, 0)))
-                        .orElseGet(() -> answer.setFailure(ResponseCodec.notFound(read, 0)))
+                        .map(shown -> response.setGot(ResponseCodec.encode(read, shown, 0)))
+                        .orElseGet(() -> response.setFailure(ResponseCodec.notFound(read, 0)))
                         .build();
             case Outcome.NotApplied refused ->
-                answer.setFailure(ResponseCodec.encode(refused)).build();
+                response.setFailure(ResponseCodec.encode(refused)).build();
             case Outcome.Unknown unknown ->
-                answer.setFailure(ResponseCodec.encode(unknown)).build();
+                response.setFailure(ResponseCodec.encode(unknown)).build();
         };
     }
 
     /**
      * Decodes a response. An unrecognized type yields an unknown outcome, because the operation may have been applied.
      */
-    public static Outcome decode(ForwardAnswer answer) {
-        return switch (answer.getOutcomeCase()) {
-            case GOT -> ResponseCodec.decode(answer.getGot());
-            case WRITTEN -> ResponseCodec.decode(answer.getWritten());
-            case FAILURE -> ResponseCodec.decode(answer.getFailure());
+    public static Outcome decode(ForwardAnswer response) {
+        return switch (response.getOutcomeCase()) {
+            case GOT -> ResponseCodec.decode(response.getGot());
+            case WRITTEN -> ResponseCodec.decode(response.getWritten());
+            case FAILURE -> ResponseCodec.decode(response.getFailure());
             case OUTCOME_NOT_SET ->
                 new Outcome.Unknown(
                         Reason.INTERNAL, "the coordinator sent a response type that this node does not support");

@@ -56,19 +56,19 @@ public final class SessionCodec {
 
     /** @param read true for a get, which is retryable after an unknown outcome */
     public static SessionAnswer encode(long id, Outcome outcome, long callerEpoch, boolean read) {
-        SessionAnswer.Builder answer = SessionAnswer.newBuilder().setId(id);
+        SessionAnswer.Builder response = SessionAnswer.newBuilder().setId(id);
         return switch (outcome) {
             case Outcome.Applied applied ->
-                answer.setWritten(ResponseCodec.encode(applied, callerEpoch)).build();
+                response.setWritten(ResponseCodec.encode(applied, callerEpoch)).build();
             case Outcome.Read found ->
                 ResponseCodec.newestLiveVersion(found)
-                        .map(shown -> answer.setGot(ResponseCodec.encode(found, shown, callerEpoch)))
-                        .orElseGet(() -> answer.setFailure(ResponseCodec.notFound(found, callerEpoch)))
+                        .map(shown -> response.setGot(ResponseCodec.encode(found, shown, callerEpoch)))
+                        .orElseGet(() -> response.setFailure(ResponseCodec.notFound(found, callerEpoch)))
                         .build();
             case Outcome.NotApplied refused ->
-                answer.setFailure(ResponseCodec.encode(refused)).build();
+                response.setFailure(ResponseCodec.encode(refused)).build();
             case Outcome.Unknown unknown ->
-                answer.setFailure(ResponseCodec.encode(unknown).toBuilder().setRetryable(read))
+                response.setFailure(ResponseCodec.encode(unknown).toBuilder().setRetryable(read))
                         .build();
         };
     }

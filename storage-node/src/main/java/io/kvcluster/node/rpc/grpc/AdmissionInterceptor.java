@@ -54,8 +54,8 @@ final class AdmissionInterceptor implements ServerInterceptor {
                             : Problem.overloaded("this node has too many requests in flight"));
             return new ServerCall.Listener<>() {};
         }
-        MemoryLimitedCall<Q, A> answers = new MemoryLimitedCall<>(call, connections.client(call.getAttributes()));
-        return new GuardedListener<>(answers, next.startCall(answers, headers));
+        MemoryLimitedCall<Q, A> responses = new MemoryLimitedCall<>(call, connections.client(call.getAttributes()));
+        return new GuardedListener<>(responses, next.startCall(responses, headers));
     }
 
     private static void refuse(ServerCall<?, ?> call, Problem problem) {

@@ -248,13 +248,13 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
         long bytes = 0;
         int count = 0;
         while (bytes < MESSAGE_BYTES) {
-            SessionAnswer answer = queuedResponses.poll();
-            if (answer == null) {
+            SessionAnswer response = queuedResponses.poll();
+            if (response == null) {
                 break;
             }
-            bytes += answer.getSerializedSize();
+            bytes += response.getSerializedSize();
             count++;
-            message.addAnswers(answer);
+            message.addAnswers(response);
         }
         pendingRequests.addAndGet(-count);
         unsentBytes.addAndGet(-bytes);
@@ -263,10 +263,10 @@ final class ClientSession extends ServerCall.Listener<SessionRequests> {
     }
 
     private void dropQueuedResponses() {
-        for (SessionAnswer answer = queuedResponses.poll(); answer != null; answer = queuedResponses.poll()) {
+        for (SessionAnswer response = queuedResponses.poll(); response != null; response = queuedResponses.poll()) {
             pendingRequests.decrementAndGet();
-            unsentBytes.addAndGet(-answer.getSerializedSize());
-            memory.release(answer.getSerializedSize());
+            unsentBytes.addAndGet(-response.getSerializedSize());
+            memory.release(response.getSerializedSize());
         }
     }
 

@@ -50,12 +50,12 @@ final class GrpcCluster extends ClusterServiceGrpc.ClusterServiceImplBase {
         respond(cluster.mapping(RequestRules.key(request.getKey().toByteArray())), client);
     }
 
-    private static <A> void respond(Optional<A> answer, StreamObserver<A> client) {
-        if (answer.isEmpty()) {
+    private static <A> void respond(Optional<A> response, StreamObserver<A> client) {
+        if (response.isEmpty()) {
             client.onError(GrpcProblems.exception(Problem.noRing()));
             return;
         }
-        client.onNext(answer.get());
+        client.onNext(response.get());
         client.onCompleted();
     }
 }

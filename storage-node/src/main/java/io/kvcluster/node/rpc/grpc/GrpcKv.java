@@ -88,8 +88,8 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
                 after(request.getAfter()),
                 RequestRules.keysPerPage("limit", Integer.toUnsignedLong(request.getLimit())),
                 request.getStoredRecords());
-        keys.list(query, answer -> {
-            switch (answer) {
+        keys.list(query, response -> {
+            switch (response) {
                 case KeyLister.Result.Page page -> complete(client, encode(page));
                 case KeyLister.Result.Refused refused -> fail(client, Problem.of(refused.error()));
             }
@@ -196,8 +196,8 @@ final class GrpcKv extends KvServiceGrpc.KvServiceImplBase {
         };
     }
 
-    private static <A> void complete(StreamObserver<A> client, A answer) {
-        client.onNext(answer);
+    private static <A> void complete(StreamObserver<A> client, A response) {
+        client.onNext(response);
         client.onCompleted();
     }
 

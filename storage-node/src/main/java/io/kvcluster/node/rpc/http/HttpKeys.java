@@ -55,10 +55,10 @@ final class HttpKeys {
                         Reason.INVALID_PARAMETER, parameter, given, "omitted when partition is set");
             });
         }
-        KeyLister.Query question =
+        KeyLister.Query request =
                 new KeyLister.Query(RequestRules.partition(PARTITION, number(PARTITION, query)), after, limit);
-        return switch (operations.list(keys, question, deadline)) {
-            case KeyLister.Result.Page page -> page(question.partition(), page);
+        return switch (operations.list(keys, request, deadline)) {
+            case KeyLister.Result.Page page -> page(request.partition(), page);
             case KeyLister.Result.Refused refused -> HttpProblems.toResponse(Problem.of(refused.error()));
         };
     }
@@ -76,8 +76,8 @@ final class HttpKeys {
         }
     }
 
-    private static HttpReply prefixResponse(KeyFinder.Result answer) {
-        return switch (answer) {
+    private static HttpReply prefixResponse(KeyFinder.Result response) {
+        return switch (response) {
             case KeyFinder.Result.Page page -> {
                 ObjectNode json = HttpJson.newObject();
                 ArrayNode listed = json.putArray("keys");

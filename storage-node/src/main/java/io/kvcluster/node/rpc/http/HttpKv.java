@@ -37,7 +37,7 @@ final class HttpKv {
         Key key = key(call, query);
         RequestContext context = HttpParameters.context(call, query);
         boolean bytes = call.prefersRawBytes();
-        HttpReply answer = switch (operations.run(new Command.Get(key, context), call.memory())) {
+        HttpReply response = switch (operations.run(new Command.Get(key, context), call.memory())) {
             case Outcome.Read read ->
                 ResponseCodec.newestLiveVersion(read)
                         .map(shown -> bytes
@@ -50,7 +50,7 @@ final class HttpKv {
             case Outcome.Unknown unknown -> HttpProblems.toResponse(Problem.of(unknown, false));
             case Outcome.Applied _ -> HttpProblems.toResponse(Problem.internal(false));
         };
-        return answer.withHeader("Vary", "Accept");
+        return response.withHeader("Vary", "Accept");
     }
 
     HttpReply put(HttpCall call) {
@@ -140,18 +140,18 @@ final class HttpKv {
     }
 
     private static HttpReply raw(Outcome.Read read, Outcome.Version shown) {
-        HttpReply answer = new HttpReply(200, "application/octet-stream", shown.value(), Map.of(), false)
+        HttpReply response = new HttpReply(200, "application/octet-stream", shown.value(), Map.of(), false)
                 .withHeader("X-KV-Version", HttpResults.version(shown.version()))
                 .withHeader(HttpCondition.ETAG, HttpCondition.tag(shown.version()))
                 .withHeader(HttpCall.CONTEXT, Problem.BASE64URL.encodeToString(read.contextToken()));
         Optional<String> expiresAt = HttpResults.expiresAt(shown);
         if (expiresAt.isPresent()) {
-            answer = answer.withHeader("X-KV-Expires-At", expiresAt.get());
+            response = response.withHeader("X-KV-Expires-At", expiresAt.get());
         }
         return read.siblings().size() > 1
-                ? answer.withHeader(
+                ? response.withHeader(
                         "X-KV-Siblings", Integer.toString(read.siblings().size()))
-                : answer;
+                : response;
     }
 
     /** @param more fields to append to the problem */

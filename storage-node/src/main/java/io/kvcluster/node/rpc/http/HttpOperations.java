@@ -108,16 +108,16 @@ final class HttpOperations {
         return bytes;
     }
 
-    KeyLister.Result list(KeyLister keys, KeyLister.Query question, long deadlineNanos) {
+    KeyLister.Result list(KeyLister keys, KeyLister.Query request, long deadlineNanos) {
         CompletableFuture<KeyLister.Result> done = new CompletableFuture<>();
-        keys.list(question, done::complete);
+        keys.list(request, done::complete);
         return await(done, deadlineNanos, new KeyLister.Result.Refused(LIST_TIMED_OUT));
     }
 
-    KeyFinder.Result find(KeyFinder finder, KeyFinder.Query question) {
+    KeyFinder.Result find(KeyFinder finder, KeyFinder.Query request) {
         CompletableFuture<KeyFinder.Result> done = new CompletableFuture<>();
-        finder.find(question, done::complete);
-        return await(done, question.deadlineNanos(), new KeyFinder.Result.Refused(LIST_TIMED_OUT));
+        finder.find(request, done::complete);
+        return await(done, request.deadlineNanos(), new KeyFinder.Result.Refused(LIST_TIMED_OUT));
     }
 
     private <T> T await(CompletableFuture<T> done, long deadlineNanos, T timeoutResult) {

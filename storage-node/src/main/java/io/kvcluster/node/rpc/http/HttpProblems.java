@@ -28,14 +28,14 @@ final class HttpProblems {
         json.put("status", status);
         write(problem, json);
         json.setAll(more);
-        HttpReply answer = new HttpReply(status, CONTENT_TYPE, HttpJson.write(json), Map.of(), false);
+        HttpReply response = new HttpReply(status, CONTENT_TYPE, HttpJson.write(json), Map.of(), false);
         Object leader = problem.details().get(Problem.LEADER_ADDRESS);
         if (leader != null) {
             // no Retry-After: the client can retry at the leader immediately
-            return answer.withHeader("X-KV-Leader", leader.toString());
+            return response.withHeader("X-KV-Leader", leader.toString());
         }
         boolean again = problem.effect() == Problem.Effect.NONE && problem.retryable();
-        return again ? answer.withHeader("Retry-After", RETRY_AFTER_SECONDS) : answer;
+        return again ? response.withHeader("Retry-After", RETRY_AFTER_SECONDS) : response;
     }
 
     /** Writes the fields common to problem responses and failed batch results. */

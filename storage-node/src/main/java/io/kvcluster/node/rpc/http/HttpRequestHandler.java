@@ -169,16 +169,18 @@ final class HttpRequestHandler {
      * disconnected.
      */
     private static HttpReply reserveResponseMemory(
-            ServerRequest request, HttpReply answer, ResponseMemory.Reservation memory) {
+            ServerRequest request, HttpReply response, ResponseMemory.Reservation memory) {
         memory.release();
         // Helidon copies the headers and body into one buffer.
-        long bytes = 2L * answer.body().length;
+        long bytes = 2L * response.body().length;
         String method = request.prologue().method().text();
         if (!method.equals("GET") && !method.equals("POST")) {
             memory.forceReserve(bytes);
-            return answer;
+            return response;
         }
-        return memory.tryReserve(bytes) ? answer : HttpProblems.toResponse(ResponseMemory.full(method.equals("POST")));
+        return memory.tryReserve(bytes)
+                ? response
+                : HttpProblems.toResponse(ResponseMemory.full(method.equals("POST")));
     }
 
     private static void send(ServerRequest request, ServerResponse response, HttpReply answer) {

@@ -17,11 +17,11 @@ final class HttpTransportProblems {
 
     static DirectHandlers handlers() {
         DirectHandler handler = (request, event, status, headers, message) -> {
-            HttpReply answer = HttpProblems.toResponse(Problem.of(refusal(status, request.headers())));
+            HttpReply response = HttpProblems.toResponse(Problem.of(refusal(status, request.headers())));
             return DirectHandler.TransportResponse.builder()
-                    .status(Status.create(answer.status()))
-                    .header(HeaderNames.CONTENT_TYPE, answer.contentType())
-                    .entity(answer.body())
+                    .status(Status.create(response.status()))
+                    .header(HeaderNames.CONTENT_TYPE, response.contentType())
+                    .entity(response.body())
                     .keepAlive(false)
                     .build();
         };

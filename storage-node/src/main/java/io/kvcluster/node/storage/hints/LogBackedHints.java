@@ -77,8 +77,8 @@ public final class LogBackedHints implements HintLog, LogUser {
     }
 
     @Override
-    public void liveBytes(Consumer<Optional<Map<Integer, Long>>> answer) {
-        answer.accept(recovered ? Optional.of(index.liveBytes()) : Optional.empty());
+    public void liveBytes(Consumer<Optional<Map<Integer, Long>>> response) {
+        response.accept(recovered ? Optional.of(index.liveBytes()) : Optional.empty());
     }
 
     @Override

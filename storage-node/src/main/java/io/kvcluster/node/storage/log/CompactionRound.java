@@ -308,10 +308,10 @@ final class CompactionRound {
 
     /** Finishes the round, successfully only if no user still references the segment. */
     private void verifyAndFinish() {
-        host.liveBytes(answer -> continueUnlessAborted(() -> {
-            if (answer.isEmpty()) {
+        host.liveBytes(response -> continueUnlessAborted(() -> {
+            if (response.isEmpty()) {
                 host.finishRound("an index is being rebuilt");
-            } else if (answer.get().getOrDefault(victim.number(), 0L) > 0) {
+            } else if (response.get().getOrDefault(victim.number(), 0L) > 0) {
                 host.finishRound("the segment holds live records that cannot be read");
             } else {
                 host.finishRound(null);
