@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entry point of a storage node. Exit codes: 0 graceful shutdown, 2 invalid settings, 74 disk error, 75 data
+ * The entry point of a storage node. Exit codes: 143 graceful shutdown after SIGTERM, 2 invalid settings, 74 disk error, 75 data
  * directory in use, 1 any other startup failure.
  */
 public final class NodeMain {

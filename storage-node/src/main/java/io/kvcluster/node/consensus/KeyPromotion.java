@@ -90,8 +90,7 @@ final class KeyPromotion {
     }
 
     /**
-     * Whether these replicas are enough to finish. A fence blocks the key at the quorum levels, so no replica is fenced
-     * otherwise.
+     * Whether these replicas are enough to finish. Check this before fencing, because an unfinished promotion blocks the key's quorum writes.
      */
     boolean canFinishWith(Predicate<String> available) {
         return isEnough(available);

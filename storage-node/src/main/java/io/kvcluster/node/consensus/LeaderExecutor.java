@@ -345,7 +345,7 @@ final class LeaderExecutor {
 
     /**
      * Returns the latest metadata of a key that the group owns. Otherwise returns null, after either refusing the
-     * operation or scheduling {@code again} to run once the key is promoted.
+     * operation or scheduling {@code retry} to run once the key is promoted.
      */
     private @Nullable RecordMeta ownedMetaOrPromote(Key key, Callback callback, Runnable retry) {
         if (!replica.isLeader()) {
@@ -357,7 +357,7 @@ final class LeaderExecutor {
             if (!entry.isRelease || isOnlyWriter()) {
                 return entry.meta();
             }
-            replica.storedUpTo(); // store the release now; the key can be promoted again afterwards
+            replica.storeNow(); // store the release now; the key can be promoted again afterwards
             context.loop().schedule(RETRY_NANOS, () -> replica.run(retry));
             return null;
         }

@@ -302,7 +302,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         return append;
     }
 
-    /** Deletes queue behind an uncommitted value, so a full disk still takes one that the other replicas cannot commit alone. */
+    /** A full disk still accepts a value that cannot commit without this replica, because it would block later deletes. */
     private boolean isNeededToCommit(long index, Message.Append append) {
         return index > append.commit() && !members.canCommit(this::hasSpace);
     }

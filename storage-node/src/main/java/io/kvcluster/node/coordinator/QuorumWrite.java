@@ -176,7 +176,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
     }
 
     /**
-     * Determines the outcome from the promoted record, which is all that the group will ever know of quorum writes. If
+     * Determines the outcome from the promoted record, which includes every quorum write that takes effect. If
      * its context covers this write, the write was applied. Otherwise the write never takes effect and is retried
      * through Raft, unless another client had time to read and replace it. A replacement has a later timestamp, so
      * there was none if the whole context is older.
@@ -298,7 +298,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
     }
 
     /**
-     * Requires W in both replica sets. Level local needs only this node, in either set, because a replica is drained
+     * During a move, requires W among both the source and the target replicas. Level local needs only this node, in either set, because a replica is drained
      * before it is dropped.
      */
     private boolean isQuorum(JointQuorum.Tally tally) {
@@ -326,7 +326,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
         }
     }
 
-    /** A replica that has not collected a released key yet refuses a write that the others accept. For this store, see {@link #failedLocally}. */
+    /** A replica refuses quorum writes until it has collected the released tombstone of the key, so it needs a hint. */
     private void hintIfFenced(int replica) {
         if ((fencedReplicas & 1 << replica) != 0 && replica != replicaSet.self()) {
             reportMissed(replica);

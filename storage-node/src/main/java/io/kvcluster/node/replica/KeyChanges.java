@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyChanges {
     /**
-     * Only writes that are queued when the disk fills up can fail this way, so a higher count means that the disk fills
-     * repeatedly.
+     * The maximum number of keys whose local append failed after replication had started. Only writes that are queued when the disk fills up fail like that, so a higher count means that the disk fills repeatedly.
      */
     static final int MAX_FAILED_WRITES = 1_024;
 

@@ -320,7 +320,7 @@ public final class RaftStateMachine {
         });
     }
 
-    /** Writes a committed record, also on a full disk: it replaces its Raft entry. An older record than the stored one changes nothing. */
+    /** Stores a committed record. This is allowed on a full disk, because it lets the Raft entry be compacted. An older record than the stored one changes nothing. */
     public void store(Key key, KeyRecord record, byte[] encoded, WriteListener listener) {
         changes.change(
                 key,
