@@ -1,6 +1,7 @@
 # Merges concurrent values with a custom resolver (see docs/guides/resolver.md).
-# This example mounts the JAR of examples/resolver from a ConfigMap:
-#   kubectl create configmap my-resolvers --from-file=lines-union.jar=examples/resolver/target/example-resolver.jar
+# It mounts the JAR of examples/resolver from a ConfigMap. Run `make package`, then create the ConfigMap:
+#   kubectl create configmap my-resolvers --from-file=lines-union.jar=examples/resolver/target/example-resolver.jar \
+#     --dry-run=client -o yaml | kubectl apply -f -
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster
 metadata:
@@ -16,6 +17,10 @@ spec:
             name: my-resolvers
       containers:
         - name: storage-node
+          env:
+            # Repeats the default, because a local cluster finds the mount only if a variable names it.
+            - name: KV_RESOLVER_DIR
+              value: /resolvers
           volumeMounts:
             - name: resolvers
               mountPath: /resolvers
