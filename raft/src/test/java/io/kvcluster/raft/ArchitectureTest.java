@@ -11,7 +11,9 @@ import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/** The core is a function of its events: nothing in it looks at the world. */
+/**
+ * The Raft core is a deterministic function of its events. It has no clock, threads, I/O or random source of its own.
+ */
 class ArchitectureTest {
     private static final JavaClasses RAFT = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

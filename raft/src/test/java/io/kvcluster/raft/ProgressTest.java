@@ -6,7 +6,10 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A member that is behind gets what it lacks once, however slowly it answers: else it would have ever more to do, and answer ever more slowly. */
+/**
+ * A lagging follower receives each missing entry once, even if it responds slowly. Duplicates would add to its load and
+ * slow it down further.
+ */
 class ProgressTest {
     private static final Term TERM = new Term(1, 1);
     private static final int PATIENCE = 10;
@@ -23,10 +26,12 @@ class ProgressTest {
 
     @Test
     void whatWasSentBeforeTheEntriesAndIsRejectedTooIsNoNews() {
-        assertThat(progress.awaits(100)).as("nothing is on its way").isTrue();
+        assertThat(progress.awaits(100)).as("no entries are in flight").isTrue();
         sendAll(1);
         assertThat(progress.awaits(100)).isFalse();
-        assertThat(progress.awaits(0)).as("the place of the entries themselves").isTrue();
+        assertThat(progress.awaits(0))
+                .as("the position that precedes the entries in flight")
+                .isTrue();
         progress.appended(100);
         assertThat(progress.awaits(100)).isTrue();
     }
@@ -37,10 +42,12 @@ class ProgressTest {
         for (int wait = PATIENCE; wait <= 4 * PATIENCE; wait *= 2) {
             sendAll(now);
             progress.retry(PATIENCE, now + wait);
-            assertThat(progress.nextIndex()).as("still waited for").isEqualTo(101);
+            assertThat(progress.nextIndex()).as("the response is still awaited").isEqualTo(101);
             now += wait + 1;
             progress.retry(PATIENCE, now);
-            assertThat(progress.nextIndex()).as("to be sent again").isEqualTo(1);
+            assertThat(progress.nextIndex())
+                    .as("the entries are due to be resent")
+                    .isEqualTo(1);
         }
         sendAll(now);
         progress.appended(100);
@@ -48,12 +55,13 @@ class ProgressTest {
                 TERM, new LogPosition(100, TERM), Collections.nCopies(10, new Entry(TERM, 1)), 0, 0, 0, 0);
         progress.sent(more, 10, now);
         progress.retry(PATIENCE, now + PATIENCE + 1);
-        assertThat(progress.nextIndex())
-                .as("after an answer as soon as at first")
-                .isEqualTo(101);
+        assertThat(progress.nextIndex()).as("a response resets the backoff").isEqualTo(101);
     }
 
-    /** A new leader knows of no entry that a member has. If it began with the first of all, the member would get a copy of all records. */
+    /**
+     * A new leader does not know which entries a follower has. Restarting from the first entry after a timeout would
+     * cause a needless state transfer.
+     */
     @Test
     void noAnswerSaysNothingAboutWhatAMemberLacks() {
         Message.Append first =
@@ -79,6 +87,6 @@ class ProgressTest {
         assertThat(progress.nextIndex()).isEqualTo(1);
         sendAll(now);
         progress.retry(PATIENCE, now + PATIENCE + 1);
-        assertThat(progress.nextIndex()).as("as soon as at first").isEqualTo(1);
+        assertThat(progress.nextIndex()).as("a lost link resets the backoff").isEqualTo(1);
     }
 }

@@ -14,9 +14,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas of one group in virtual time. One seed decides what their disks, links and clocks do: messages are late by as much as ten
- * elections, come twice or not at all; processes stop, crash and lose their records; members change. What must never be is looked for
- * after each step, and in the end the group has to work.
+ * Simulates the replicas of one Raft group in virtual time. The seed determines the behaviour of disks, links and
+ * clocks. Messages are delayed by up to ten election timeouts, duplicated or lost. Processes pause, crash and lose
+ * their data, and the membership changes.
+ *
+ * <p>Safety invariants are checked after each step. At the end, the group must make progress.
  */
 final class RaftSimulation {
     private static final long FAULTS_MILLIS = 20_000;
@@ -26,16 +28,16 @@ final class RaftSimulation {
 
     private record Task(long at, long number, Runnable run) {}
 
-    /** As small as makes copies of records frequent. */
+    /** Limits are small, so that state transfers are frequent. */
     private static final RaftConfig CALM = new RaftConfig(10, 2, 2, 3, 300, 900, 4, 2_000, 40, 12, 40);
-    /** Replicas stand at the same time again and again, and entries travel one by one. */
+    /** Replicas often start elections simultaneously, and each append carries one entry. */
     private static final RaftConfig RESTLESS = new RaftConfig(4, 0, 2, 3, 1, 900, 8, 2_000, 40, 12, 10);
 
     final Random random;
     final RaftConfig config;
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(java.util.Comparator.comparingLong(Task::at).thenComparingLong(Task::number));
-    /** Of a hundred messages so many are late by as much as ten elections. */
+    /** Percentage of messages that are delayed by up to ten election timeouts. */
     private final int held;
 
     private long now;
@@ -50,7 +52,7 @@ final class RaftSimulation {
     private final Map<String, SimReplica> replicas = new TreeMap<>();
     private final Set<String> cut = new HashSet<>();
     private RaftMembers members;
-    /** A leader of the present ring has committed an entry: the next ring may come. */
+    /** Whether a leader has committed an entry in the current epoch, which allows the next membership change. */
     private boolean carried;
 
     private boolean recordsWereLost;
@@ -65,7 +67,11 @@ final class RaftSimulation {
     private final Map<Long, Long> readFloors = new HashMap<>();
     private @Nullable String violation;
 
-    /** How it went. @param committed entries */
+    /**
+     * The outcome of one run.
+     *
+     * @param committed number of committed entries
+     */
     record Result(
             Optional<String> violation, int committed, int reads, int terms, boolean recovered, List<String> trace) {}
 
@@ -125,7 +131,7 @@ final class RaftSimulation {
         replicas.values().forEach(SimReplica::resume);
         replicas.values().forEach(SimReplica::boot);
         replicas.values().forEach(replica -> replica.adopt(members));
-        runFor(10 * ELECTION_MILLIS + 6_000); // what was held back for long comes within this
+        runFor(10 * ELECTION_MILLIS + 6_000); // long enough for all delayed messages to arrive
         if (violation == null && unlimitedLoss && isBlockedByLoss()) {
             forceRecovery();
         }
@@ -140,7 +146,7 @@ final class RaftSimulation {
                 && !members.sets().stream().allMatch(set -> set.intersectsEveryCommitQuorum(complete));
     }
 
-    /** Only what a replica still holds is expected afterwards. */
+    /** After a forced recovery, only entries that a voter still holds must survive. */
     private void forceRecovery() {
         recovered = true;
         committed
@@ -151,7 +157,8 @@ final class RaftSimulation {
                                 .holds(each.getKey(), each.getValue().entry().term())));
         members = new RaftMembers(members.epoch() + 1, members.sets(), members.learners(), members.epoch() + 1);
         for (String learner :
-                members.learners()) { // as the host does: it may have committed entries that no voter has any more
+                // The host also resets learners, because they may have committed entries that no voter has any more.
+                members.learners()) {
             replicas.get(learner).crash();
             replicas.get(learner).disk = new SimDisk();
         }
@@ -285,7 +292,7 @@ final class RaftSimulation {
         }
     }
 
-    /** One at a time, with all others sound and all of them needed for nothing that the lost one alone had acknowledged. */
+    /** Only one replica may lose data at a time, and only if every committed entry also exists on another replica. */
     private boolean mayLoseRecords(SimReplica replica) {
         return replica.isMember()
                 && members.sets().size() == 1
@@ -301,7 +308,7 @@ final class RaftSimulation {
         }
     }
 
-    /** The replica and perhaps another one are alone, with clients who do not know. */
+    /** Isolates the replica, sometimes together with a second one. Clients keep sending requests to them. */
     private void island(SimReplica replica, int millis) {
         Set<String> there = new HashSet<>(Set.of(replica.name));
         if (random.nextBoolean()) {
@@ -317,7 +324,7 @@ final class RaftSimulation {
         }
     }
 
-    /** As a partition moves: new replicas learn, then both sets decide, then the new one. */
+    /** Performs the next phase of a move: add learners, use both voter sets, then use only the target set. */
     private void changeMembers() {
         if (!carried) {
             return;
@@ -338,7 +345,7 @@ final class RaftSimulation {
         replicas.values().forEach(replica -> after(random.nextInt(1_500), () -> replica.adopt(next)));
     }
 
-    /** The first leaves, and who is no member comes. */
+    /** Returns the target set: the first voter is replaced by a non-member. */
     private VoterSet wanted(VoterSet present) {
         List<String> voters = new ArrayList<>(present.voters());
         voters.removeFirst();
@@ -368,7 +375,7 @@ final class RaftSimulation {
             if (random.nextBoolean()) {
                 after(
                         random.nextInt(5_000),
-                        () -> arrives(from.name, to, message, idsOfEntries)); // again, on a new link
+                        () -> arrives(from.name, to, message, idsOfEntries)); // resent on a new link
             }
             return;
         }
@@ -381,7 +388,7 @@ final class RaftSimulation {
         }
     }
 
-    /** Other releases may send the same entries in smaller parts, or one by one. */
+    /** Truncates an append, because other releases may send the same entries in smaller batches. */
     private Message shorter(Message message) {
         return message instanceof Message.Append append
                 ? new Message.Append(
@@ -402,7 +409,7 @@ final class RaftSimulation {
         replicas.get(to).step(new Event.Received(from, message), first, idsOfEntries);
     }
 
-    // --- what must never be
+    // --- invariants
 
     void violated(String what) {
         if (violation == null) {
@@ -419,7 +426,7 @@ final class RaftSimulation {
         }
     }
 
-    /** Entries of one index and term are one entry. */
+    /** Checks log matching: entries with the same index and term are identical. */
     void appends(SimReplica replica, LogPosition place, long id) {
         Long other = entries.putIfAbsent(place, id);
         if (other != null && other != id) {
@@ -453,10 +460,13 @@ final class RaftSimulation {
         }
     }
 
-    /** Nobody who lacks the entry could be elected by the logs on the disks. To wait until one is takes more luck than seeds have. */
+    /**
+     * Checks that the logs on disk allow no replica without the entry to be elected. Waiting for such an election to
+     * happen would take too many seeds.
+     */
     private void staysCommitted(SimReplica replica, long index, Term term) {
         if (recordsWereLost || replica.members.epoch() != members.epoch()) {
-            return; // disks that had it may have been emptied
+            return; // disks that held the entry may have been emptied
         }
         for (String candidate : members.voters()) {
             SimDisk its = replicas.get(candidate).disk;
@@ -469,7 +479,10 @@ final class RaftSimulation {
         }
     }
 
-    /** Whether the host asks for a read on its own. In a quarter of the seeds, so that what the others find stays where it was. */
+    /**
+     * Whether the host confirms a read itself, bypassing the core. Enabled for a quarter of the seeds only, so that the
+     * other seeds keep their schedules.
+     */
     boolean hostAsks() {
         return (seed % 8 == 0 || seed % 8 == 5) && random.nextBoolean();
     }

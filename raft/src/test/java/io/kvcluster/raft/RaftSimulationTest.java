@@ -22,7 +22,7 @@ class RaftSimulationTest {
         assertThat(results.stream().flatMap(result -> result.violation().stream()))
                 .isEmpty();
         assertThat(results.stream().mapToInt(RaftSimulation.Result::committed).sum())
-                .as("a run in which little is committed proves little")
+                .as("committed entries (too few would make the test vacuous)")
                 .isGreaterThan(30_000);
         assertThat(results.stream().mapToInt(RaftSimulation.Result::reads).sum())
                 .isGreaterThan(5_000);

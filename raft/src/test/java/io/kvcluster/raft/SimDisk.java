@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica's disk has of its group, entries with the names of their records. */
+/** The durable Raft state of one replica. Each entry has an ID that stands for its payload. */
 final class SimDisk {
-    /** @param id 0 for the entry that begins a term */
+    /** @param id 0 for the no-op entry that begins a term */
     record Kept(Entry entry, long id) {}
 
     final TreeMap<Long, Kept> log = new TreeMap<>();
@@ -43,7 +43,7 @@ final class SimDisk {
         return new PersistentState(term, vote, replica, history, start, entries, Math.max(start.index(), applied));
     }
 
-    /** Everything is gone but that it is gone. */
+    /** Loses all data, and records only that a loss occurred. */
     void loseRecords(long epoch) {
         log.clear();
         start = LogPosition.START;

@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A host as the core wants one: it writes what it is asked to, hands messages over, and applies what is committed. */
+/** A simulated host of the Raft core. It persists state, delivers messages and applies committed entries. */
 final class SimReplica {
     private record Write(Effect.Persist persist, List<Long> ids) {}
 
-    /** @param index committed when the read came */
+    /** @param index the commit index when the read arrived */
     private record Question(Term term, long index, Set<String> missing) {}
 
     private record Step(Event event, long first, List<Long> ids) {}
@@ -25,7 +25,7 @@ final class SimReplica {
     final String name;
     private final RaftSimulation world;
     SimDisk disk = new SimDisk();
-    /** Adopted durably. */
+    /** The adopted membership, which survives crashes. */
     RaftMembers members;
 
     @Nullable Raft raft;
@@ -74,7 +74,7 @@ final class SimReplica {
         });
     }
 
-    /** kill -9: of what was being written a part may have got there. */
+    /** Simulates kill -9. A random prefix of the pending writes becomes durable. */
     void crash() {
         if (raft == null) {
             return;
@@ -96,7 +96,9 @@ final class SimReplica {
         paused = raft != null;
     }
 
-    /** Timers and messages of the meantime in any order; only the disk tells in the order of its writes. */
+    /**
+     * Delivers the events queued during the pause in random order, except that disk completions stay in write order.
+     */
     void resume() {
         paused = false;
         List<Step> waiting = new ArrayList<>(whilePaused);
@@ -148,7 +150,10 @@ final class SimReplica {
         }
     }
 
-    /** The host asks members on its own when the core lets it. Its questions have numbers below 0. */
+    /**
+     * Starts a read. If the core allows it, the host may send the ReadIndex requests itself, with negative round
+     * numbers.
+     */
     void read(long token) {
         Raft core = raft;
         Set<String> confirmers = core == null || paused || !world.hostAsks() ? null : core.confirmers();
@@ -193,7 +198,7 @@ final class SimReplica {
         step(event, 0, List.of());
     }
 
-    /** @param ids the records of the entries from {@code first} on that come with the event */
+    /** @param ids payload IDs of the entries that the event carries, starting at index {@code first} */
     void step(Event event, long first, List<Long> ids) {
         if (event instanceof Event.Received(String from, Message.ConfirmLeader question)
                 && (hostAnswers(from, question) || question.round() < 0)) {
@@ -224,7 +229,10 @@ final class SimReplica {
         }
     }
 
-    /** On a thread of its own, which goes on while the replica stands still. */
+    /**
+     * Responds to a ReadIndex request as the host does: on a separate thread, which runs even while the replica is
+     * paused.
+     */
     private boolean hostAnswers(String from, Message.ConfirmLeader question) {
         Raft.FollowedLeader followed = raft == null ? null : raft.followed();
         if (followed == null
@@ -281,7 +289,8 @@ final class SimReplica {
             world.appends(this, new LogPosition(index, entry.term()), id);
         }
         Write write = new Write(persist, written);
-        long appliedNow = Math.min(applied, persist.first() - 1); // later it may be of another log
+        // capture now: when the write completes, the applied index may refer to a different log
+        long appliedNow = Math.min(applied, persist.first() - 1);
         writes.add(write);
         if (persist.vote() != null && world.mayCrashAfterAVote()) {
             int voter = life;
@@ -303,7 +312,7 @@ final class SimReplica {
         });
     }
 
-    /** Records of another replica that has applied as much. */
+    /** Simulates a state transfer, which completes once the source has applied its log up to the given position. */
     private void copy(String from, LogPosition upTo) {
         int mine = life;
         world.after(20 + world.random.nextInt(300), () -> {
@@ -318,7 +327,7 @@ final class SimReplica {
         });
     }
 
-    /** The disk has the entry, or had it until a later ring took the replica out. */
+    /** Whether the disk has the entry, or a later ring removed this replica. */
     boolean held(long index, Term ofEntry) {
         return disk.holds(index, ofEntry) || (!isMember() && members.epoch() > ofEntry.epoch());
     }

@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Runs a script of commands, lines that begin with {@code >}, and writes beneath each what the replicas did. Files of the folder {@code
- * transcripts} are such scripts with their output: read them to learn how the protocol works.
+ * Runs a script of commands (lines that begin with {@code >}) and prints the replicas' effects below each command. The
+ * files in {@code transcripts} are such scripts with their output, and serve as a walkthrough of the protocol.
  */
 final class Transcript {
     private record Letter(String from, String to, Message message) {}
 
-    /** Chance decides nothing here: replicas stand after fixed times. */
+    /** Election timeouts are fixed, so that transcripts do not depend on randomness. */
     private static final RaftConfig CONFIG = new RaftConfig(10, 2, 0, 3, 100, 400, 4, 1_000, 8, 8, 100);
 
     private final List<String> lines = new ArrayList<>();
@@ -28,7 +28,7 @@ final class Transcript {
 
     private Transcript() {}
 
-    /** @param script may have output in it, which is left out */
+    /** @param script commands and comments; existing output lines are ignored */
     static List<String> run(List<String> script) {
         Transcript transcript = new Transcript();
         for (String line : script) {
@@ -192,7 +192,7 @@ final class Transcript {
         }
     }
 
-    /** What is on its way between these replicas arrives; answers to it are on their way then. */
+    /** Delivers the messages in flight between these replicas. Their responses remain in flight. */
     private void deliver(List<String> between) {
         for (int i = letters.size(); i > 0; i--) {
             Letter letter = letters.remove();
@@ -204,12 +204,12 @@ final class Transcript {
         }
     }
 
-    /** What is on its way to or from these replicas never arrives. */
+    /** Drops the messages in flight to or from these replicas, or all messages if the list is empty. */
     private void lose(List<String> names) {
         letters.removeIf(letter -> names.isEmpty() || names.contains(letter.to()) || names.contains(letter.from()));
     }
 
-    /** Until nothing is on its way and every write is durable; what happens meanwhile is not told. */
+    /** Delivers all messages and completes all writes, then prints only the final state of each replica. */
     private void settle() {
         int told = lines.size();
         for (int i = 0; i < 50; i++) {

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The transcripts say what the replicas do. With {@code -Draft.transcripts=write} they are written anew: read the difference. */
+/**
+ * Compares the replicas' behaviour with the recorded transcripts. {@code -Draft.transcripts=write} regenerates the
+ * files; review the diff afterwards.
+ */
 class TranscriptTest {
     private static final Path FOLDER = Path.of("src/test/resources/transcripts");
 

@@ -20,7 +20,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A real core that leads, and what members say when the host asks them for a read. */
+/** Tests the host's ReadIndex path against a real Raft core that is the leader. */
 class FastReadIndexTest {
     private static final Term TERM = new Term(1, 1);
 

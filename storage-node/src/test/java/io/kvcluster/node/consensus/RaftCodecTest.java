@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What is written and read by hand has the form that the generated classes, and so every other release, write and read. */
+/** The hand-written codec must use the same wire format as the generated protobuf classes, which other releases use. */
 class RaftCodecTest {
     private static final Term TERM = new Term(7, 3);
     private static final LogPosition PLACE = new LogPosition(300, new Term(6, 1));
@@ -29,7 +29,7 @@ class RaftCodecTest {
 
     private final SplittableRandom random = new SplittableRandom(1);
 
-    /** Of all lengths that a number has on the way; often 0, which is left out. */
+    /** Returns a number of random varint length. It is often 0, which protobuf omits. */
     private long number() {
         return random.nextInt(4) == 0 ? 0 : random.nextLong() >>> random.nextInt(1, 64);
     }

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node whose clock is out of step coordinates nothing, says why, and goes on by itself; its replica serves all the while. */
+/**
+ * A node with clock skew refuses to coordinate requests, reports the reason and resumes automatically. Its replicas
+ * keep serving throughout.
+ */
 class ClockSkewTest {
     private static final long SECOND = 1_000_000_000;
 
@@ -75,7 +78,7 @@ class ClockSkewTest {
                         new byte[0],
                         0,
                         RequestContexts.of(ConsistencyLevel.EVENTUAL, cluster.time.now() + SECOND)));
-        assertThat(outcome).as("one copy, its own, is no quorum").isInstanceOf(Outcome.Unknown.class);
+        assertThat(outcome).as("the coordinator's own replica is not a quorum").isInstanceOf(Outcome.Unknown.class);
         Outcome local = run(
                 1,
                 new Command.Get(Key.of("k"), RequestContexts.of(ConsistencyLevel.LOCAL, cluster.time.now() + SECOND)));

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A context that this cluster cannot have given is the client's mistake, and nothing is applied. */
+/** A context that this cluster cannot have issued is a client error, and the write is not applied. */
 class ContextRulesTest {
     private static final Key KEY = Key.of("k");
     private final SimulatedCluster cluster = new SimulatedCluster(3, 3, ConflictPolicy.SIBLINGS);

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Conflict policy Custom on three nodes: values are words, the resolver gives the union of their letters. */
+/**
+ * Tests conflict policy Custom on three nodes. Values are words, and the resolver returns the union of their letters.
+ */
 class CustomPolicyTest {
     private static final long MILLIS = 1_000_000;
     private final SimulatedCluster cluster = new SimulatedCluster(5, 3, ConflictPolicy.SIBLINGS);
@@ -63,7 +65,7 @@ class CustomPolicyTest {
                         .toList();
     }
 
-    /** What replicas hold: without a resolver the policy is that of siblings. */
+    /** Returns the stored siblings by reading with the resolver disabled. */
     private List<String> stored() {
         String name = cluster.resolver;
         cluster.resolver = null;
@@ -72,7 +74,7 @@ class CustomPolicyTest {
         return siblings;
     }
 
-    /** Written while nobody merges, as by two coordinators that had not seen each other. */
+    /** Writes with the resolver disabled, to simulate concurrent writes through different coordinators. */
     private void writeSiblings(String... values) {
         cluster.resolver = null;
         for (String value : values) {

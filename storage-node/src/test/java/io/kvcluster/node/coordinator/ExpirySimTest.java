@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What expired at quorum stays gone, through crashes, pauses, loss and clocks that differ and jump; and not without the write-back. */
+/**
+ * A value that a quorum read found expired stays expired, despite crashes, pauses, message loss, clock skew and clock
+ * jumps. This guarantee depends on the write-back.
+ */
 class ExpirySimTest {
     private static final long MILLIS = 1_000_000;
     private static final int SEEDS = 100;
@@ -29,7 +32,9 @@ class ExpirySimTest {
             alive += (int) run.reads.stream().filter(Read::found).count();
             gone += (int) run.reads.stream().filter(read -> !read.found()).count();
         }
-        assertThat(alive).as("a run that shows little proves little").isGreaterThan(SEEDS * 20);
+        assertThat(alive)
+                .as("reads that found a value (too few would make the test vacuous)")
+                .isGreaterThan(SEEDS * 20);
         assertThat(gone).isGreaterThan(SEEDS * 20);
     }
 
@@ -43,7 +48,7 @@ class ExpirySimTest {
 
     private record Read(int key, long invoked, long completed, boolean found) {}
 
-    /** One seed: keys that live for a moment, one after the other, and clients that look for them all the while. */
+    /** One seed. Short-lived keys are written one after another while clients keep reading them. */
     private static final class Run {
         private static final int KEYS = 12;
         private static final int READERS = 3;
@@ -87,7 +92,7 @@ class ExpirySimTest {
                             cluster.time.after(3L * TTL_MILLIS * MILLIS, () -> put(key + 1));
                         }
                     });
-            // not known to be there: the next key instead, for this one may come late
+            // The outcome is unknown and the write may still be applied, so continue with the next key.
             cluster.time.at(deadline + 10 * MILLIS, () -> {
                 if (!ended[0]) {
                     ended[0] = true;
@@ -119,7 +124,7 @@ class ExpirySimTest {
                                         !read.siblings().isEmpty()));
                                 if (read.siblings().isEmpty()) {
                                     assertThat(read.contextToken())
-                                            .as("a token covers what expired")
+                                            .as("the context covers the expired value")
                                             .isNotEmpty();
                                 }
                             }
@@ -156,7 +161,7 @@ class ExpirySimTest {
             });
         }
 
-        /** Reads that found a key although one that ended before they began did not. */
+        /** Returns the reads that found a key after an earlier, completed read had found it absent. */
         List<Read> resurrected() {
             return reads.stream()
                     .filter(Read::found)

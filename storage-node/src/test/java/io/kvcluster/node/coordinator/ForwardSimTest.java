@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The node that the client asked holds no copy of the key, and the replicas that it turns to refuse. */
+/** A node that is not a replica of the key forwards a request, and the replicas refuse it. */
 class ForwardSimTest {
     private static final long MILLIS = 1_000_000;
 
@@ -49,7 +49,7 @@ class ForwardSimTest {
         return outcomes.getFirst();
     }
 
-    /** The first so many times that a command is forwarded. */
+    /** Refuses the first {@code times} forwarded commands. */
     private void refuse(PeerStatus why, int times) {
         cluster.answers = (from, question, answer) ->
                 question.hasForwardRequest() && refusals < times ? refusal(question, why) : answer;

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Values that need not travel: those too large to be told unasked, for which a read asks digests first, and those that the asker has. */
+/**
+ * Reads avoid needless value transfers. Replicas return only a digest if the value is large or the coordinator already
+ * has it.
+ */
 class LargeCopiesSimTest {
     private static final long MILLIS = 1_000_000;
 
@@ -72,7 +75,7 @@ class LargeCopiesSimTest {
     void whoRefusesItsValuesOnceIsAskedAgainWhenNobodyElseCanTell() {
         SimulatedCluster cluster = differing(3);
         cluster.nodes.get(2).cutOff = true;
-        TreeSet<Long> asked = new TreeSet<>(); // a message may come twice
+        TreeSet<Long> asked = new TreeSet<>(); // a set, because a message may be duplicated
         cluster.answers = (from, question, answer) -> {
             if (wantsValues(question)) {
                 asked.add(question.getId());
@@ -104,7 +107,7 @@ class LargeCopiesSimTest {
     @Test
     void valuesThatTwoReplicasShareTravelOnce() {
         SimulatedCluster cluster = differing(5);
-        read(cluster, 5_000); // three or more hold the same afterwards
+        read(cluster, 5_000); // afterwards at least three replicas are equal
         int[] asked = {0};
         cluster.answers = (from, question, answer) -> {
             asked[0] += wantsValues(question) ? 1 : 0;
@@ -125,7 +128,7 @@ class LargeCopiesSimTest {
         int before = cluster.questions;
         read(cluster, 600);
         assertThat(outcomes).first().isInstanceOf(Outcome.Unknown.class);
-        // six questions, a few for values, and six write-backs in each of four rounds
+        // six read requests, a few value fetches, and six write-backs in each of four rounds
         assertThat(cluster.questions - before).isLessThan(50);
     }
 

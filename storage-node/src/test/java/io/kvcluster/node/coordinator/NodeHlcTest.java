@@ -11,7 +11,10 @@ class NodeHlcTest {
     private long wall = NOW;
     private final NodeHlc hlc = new NodeHlc(() -> wall, 0);
 
-    /** Each of its stamps is near the one before; taken for near, they would lead this clock anywhere. */
+    /**
+     * Each timestamp is close to the previous one. If that sufficed for acceptance, a fast clock could advance the HLC
+     * without limit.
+     */
     @Test
     void aFastClockLeadsItNoFurtherThanTheLargestOffset() {
         for (long ahead = 0; ahead < HOUR; ahead += 100) {
@@ -33,7 +36,7 @@ class NodeHlcTest {
         assertThat(Hlc.millis(hlc.current())).isEqualTo(wall);
     }
 
-    /** Else a clock that is a little too fast would push, with the majority that follows it, what is accepted. */
+    /** Otherwise a slightly fast clock, and the majority that follows it, would keep raising the acceptance limit. */
     @Test
     void whatIsNearTheWallClockAnywayIsNoAgreement() {
         hlc.recordAgreed(Hlc.of(NOW + 1_999, 0));

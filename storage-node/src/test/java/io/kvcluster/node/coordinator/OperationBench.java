@@ -15,8 +15,8 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * An operation at quorum from the command to the outcome, on coordinators and replicas of three nodes together: what they
- * compute and allocate for it, without network and disk, which are simulated in virtual time.
+ * Measures the CPU time and allocation of one quorum operation, summed over the coordinator and replicas on three
+ * nodes. Network and disk are simulated in virtual time and are not included.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

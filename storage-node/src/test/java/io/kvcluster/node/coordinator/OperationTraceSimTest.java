@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What traced operations tell of their way over three nodes. */
+/** Tests the trace events that operations emit on three nodes. */
 class OperationTraceSimTest {
     private static final long SECOND = 1_000_000_000L;
 
@@ -63,12 +63,12 @@ class OperationTraceSimTest {
                 .containsSubsequence("asked node-1 READ", "hedged", "asked node-2 READ", "finished QUORUM Read");
     }
 
-    /** It answered what it held, and was paused before it could take the newer value. */
+    /** The replica responds to the read, and is paused before it can store the newer value. */
     @Test
     void aWriteBackToASlowReplicaIsHedged() {
         Outcome[] outcome = submit(0, put("v"));
         cluster.time.runUntil(() -> cluster.told.contains("asked node-2 WRITE"));
-        cutOffOthers(true); // the copies are on their way and lost
+        cutOffOthers(true); // drops the write requests in flight
         cluster.time.runUntil(() -> outcome[0] != null);
         cutOffOthers(false);
 
@@ -95,7 +95,7 @@ class OperationTraceSimTest {
         cluster.traced = false;
         assertThat(run(0, put("v"))).isEmpty();
         Outcome[] outcome = submit(0, SimulatedCluster.get("key", cluster.time.now() + SECOND));
-        // Peers that trace see nothing to join.
+        // Peers with tracing enabled receive no trace context to join.
         cluster.traced = true;
         cluster.time.runUntil(() -> outcome[0] != null);
         assertThat(cluster.told).isEmpty();
@@ -110,7 +110,7 @@ class OperationTraceSimTest {
                 RequestContexts.of(ConsistencyLevel.QUORUM, cluster.time.now() + SECOND));
     }
 
-    /** Until its outcome. */
+    /** Runs the command until it completes, and returns its trace events. */
     private List<String> run(int node, Command command) {
         Outcome[] outcome = submit(node, command);
         cluster.time.runUntil(() -> outcome[0] != null);

@@ -22,8 +22,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * The conflict policy changes to and fro while clients work, and nodes hear of it one after the other, some of them late: the
- * argument of ADR 11, run. What a register reads is the version of the greatest dot, and no policy's merge ever loses that one.
+ * Tests the argument of ADR 11. The conflict policy alternates under load, and nodes adopt each change at different
+ * times. A register read returns the version with the greatest dot, which the merge of every policy keeps.
  */
 class PolicyChangeSimTest {
     private static final long MILLIS = 1_000_000;
@@ -42,18 +42,20 @@ class PolicyChangeSimTest {
             assertThat(judgement.passed()).as("seed %d: %s", seed, judgement).isTrue();
             if (!faults) {
                 assertThat(run.failed)
-                        .as("seed %d: no operation fails for the change", seed)
+                        .as("seed %d: the policy change fails no operation", seed)
                         .isEmpty();
             }
             answered += run.answered;
             mixed += run.startedWhileMixed;
             severalSiblings += run.severalSiblings;
         }
-        assertThat(answered).as("a run that shows little proves little").isGreaterThan(SEEDS * 150);
+        assertThat(answered)
+                .as("successful operations (too few would make the test vacuous)")
+                .isGreaterThan(SEEDS * 150);
         assertThat(mixed)
                 .as("operations began while nodes had different policies")
                 .isGreaterThan(SEEDS * 20);
-        assertThat(severalSiblings).as("both policies were at work").isGreaterThan(SEEDS * 5);
+        assertThat(severalSiblings).as("reads that returned several siblings").isGreaterThan(SEEDS * 5);
     }
 
     @Test
@@ -78,7 +80,7 @@ class PolicyChangeSimTest {
         }
     }
 
-    /** The context of a register write takes in what its version question found: without that, this fails. */
+    /** Passes only because the context of a register write includes the result of its version query. */
     @Test
     void whatARegisterWriteReplacedStaysReplacedOnAReplicaThatMissedIt() {
         for (long seed = 0; seed < 20; seed++) {
@@ -115,7 +117,7 @@ class PolicyChangeSimTest {
         return outcomes.getFirst();
     }
 
-    /** Clients on a few keys; every so often a new ring with another policy, which the nodes adopt at different times. */
+    /** Clients operate on a few keys. The policy changes periodically, and nodes adopt each ring at different times. */
     private static final class Run {
         private static final int CLIENTS = 8;
         private static final int OPERATIONS_PER_CLIENT = 30;
@@ -198,7 +200,7 @@ class PolicyChangeSimTest {
             });
         }
 
-        /** A node that starts again has the ring that it kept. */
+        /** A restarted node keeps the ring that it had adopted. */
         private void scheduleCrash(SimulatedCluster.SimulatedNode node) {
             cluster.time.after(20 * MILLIS + cluster.random.nextInt(300_000_000), () -> {
                 node.crash();
@@ -216,7 +218,10 @@ class PolicyChangeSimTest {
             };
         }
 
-        /** The register is the newest version; a delete that is the newest says absent, whatever siblings stand beside it. */
+        /**
+         * The register's value is the newest version. If that is a tombstone, the key is absent regardless of other
+         * siblings.
+         */
         private io.kvcluster.history.Outcome observed(Outcome outcome) {
             return switch (outcome) {
                 case Outcome.Applied _ -> {

@@ -13,7 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
-/** One replica is silent, and there is no link with the other as the operation begins: its answer comes soon after the link. */
+/**
+ * One peer is unresponsive, and the link to the other is down when the operation begins. The operation completes soon
+ * after the link is restored.
+ */
 class ReturningLinkSimTest {
     private static final long MILLIS = 1_000_000;
     private static final long DEADLINE_MILLIS = 5_000;

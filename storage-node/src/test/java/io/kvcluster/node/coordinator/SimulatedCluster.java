@@ -45,9 +45,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Production coordinators and replicas of a few nodes on one virtual-time queue, with a network that delays, reorders,
- * duplicates and loses, processes that crash and pause, disks that lose what was not forced, and clocks that differ and jump.
- * One seed, one run.
+ * Runs the production coordinators and replicas of a few nodes in virtual time. The network delays, reorders,
+ * duplicates and drops messages. Processes crash and pause, disks lose writes that were not fsynced, and clocks are
+ * skewed and jump. The seed determines the whole run.
  */
 final class SimulatedCluster {
     private static final int PARTITIONS = 8;
@@ -58,18 +58,18 @@ final class SimulatedCluster {
     final List<SimulatedNode> nodes = new ArrayList<>();
     final Ring ring;
     double lossRate = 0.01;
-    /** What becomes of an answer on its way: null for lost. */
+    /** Intercepts each response in flight. Returning null drops it. */
     Answers answers = (from, question, answer) -> answer;
 
-    /** Questions that left their node. */
+    /** Number of peer requests sent. */
     int questions;
 
     final List<String> unreadable = new ArrayList<>();
 
-    /** The name of the resolver in force, null for none; takes effect at once on every node. */
+    /** The name of the configured resolver, or null for none. Changes apply immediately on every node. */
     @Nullable String resolver;
 
-    /** What it does, and whether the worker that calls it moves. */
+    /** The resolver's merge function. The next field controls whether the resolver's worker runs its tasks. */
     BinaryOperator<String> merge = (left, right) -> left;
 
     boolean workerMoves = true;
@@ -100,13 +100,13 @@ final class SimulatedCluster {
                     }));
     int readRepairs;
 
-    /** Whether operations tell of their way, and what they told. */
+    /** Whether operations are traced. The next field collects their events. */
     boolean traced;
 
     final List<String> told = new ArrayList<>();
     int conflictsDiscarded;
 
-    /** How a node that misbehaves answers, or a network. */
+    /** Alters or drops a response, to simulate a faulty node or network. */
     interface Answers {
         @Nullable PeerMessage told(SimulatedNode from, PeerMessage question, PeerMessage answer);
     }
@@ -115,7 +115,7 @@ final class SimulatedCluster {
         this(seed, size, Math.min(3, size), policy);
     }
 
-    /** @param copies of each partition */
+    /** @param copies the replication factor */
     SimulatedCluster(long seed, int size, int copies, ConflictPolicy policy) {
         this.random = new Random(seed);
         this.ring = firstRing(size, copies, policy.equals(ConflictPolicy.SIBLINGS) ? "Siblings" : "LastWriterWins");
@@ -163,7 +163,7 @@ final class SimulatedCluster {
         return HexFormat.of().toHexDigits((long) node + 1);
     }
 
-    /** One machine: its disk and clock stay when its process dies. */
+    /** One machine. Its disk and clock survive a process crash. */
     final class SimulatedNode {
         final int number;
         final SimulatedStore disk = new SimulatedStore(time, random);
@@ -172,13 +172,13 @@ final class SimulatedCluster {
         long pausedUntil;
         long clockOffsetMillis;
         boolean cutOff;
-        /** Others have no link with it, and have not yet noticed that it may be down. */
+        /** Peers have no link to this node, but do not yet consider it down. */
         boolean unlinked;
 
-        /** What its peers' room says of its clock. */
+        /** The clock skew reason that the peer layer reports, or null if there is no skew. */
         @Nullable String outOfStep;
 
-        /** What this node has adopted. */
+        /** The ring that this node has adopted. */
         Ring current = ring;
 
         private long life;
@@ -262,7 +262,7 @@ final class SimulatedCluster {
         }
     }
 
-    /** The ring that follows, with another conflict policy; nodes have to be told. */
+    /** Returns the next ring, with a different conflict policy. The caller must install it on the nodes. */
     static Ring withPolicy(Ring before, String policy) {
         return switch (RingChange.next(
                 before, table -> table.getDefaultsBuilder().setConflictResolution(policy))) {
@@ -271,7 +271,7 @@ final class SimulatedCluster {
         };
     }
 
-    /** Sends a client's command to a node; the answer may be lost with the node. */
+    /** Submits a client command to a node. The response is lost if the node crashes. */
     void submit(SimulatedNode node, Command command, Consumer<Outcome> done) {
         Coordination coordination = node.coordination;
         if (!node.up || coordination == null) {
@@ -416,7 +416,7 @@ final class SimulatedCluster {
 
         @Override
         public boolean isUp(String storeId) {
-            // suspicion lags the truth: a paused or cut-off node still looks alive
+            // failure detection lags: a paused or cut-off node still appears to be up
             return byStoreId(storeId).up;
         }
 

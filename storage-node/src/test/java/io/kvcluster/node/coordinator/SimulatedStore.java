@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A store on a simulated disk: appends become durable in order, some milliseconds later. A crash keeps what was durable and
- * a random number of the appends that were on their way (a process that dies leaves its writes in the page cache).
+ * A store on a simulated disk. Appends become durable in order, after up to a few milliseconds. A crash keeps the
+ * durable appends and a random prefix of the pending ones, because the writes of a crashed process remain in the page
+ * cache.
  */
 final class SimulatedStore {
     private record Held(byte[] meta, byte[] record, Location at) {}
@@ -37,7 +38,7 @@ final class SimulatedStore {
         this.random = random;
     }
 
-    /** What the next incarnation finds. */
+    /** Keeps a random prefix of the pending appends and discards the rest. */
     void crash() {
         int kept = random.nextInt(onTheWay.size() + 1);
         for (int i = 0; i < kept; i++) {
@@ -54,7 +55,7 @@ final class SimulatedStore {
         reserved = Math.max(reserved, append.reservation());
     }
 
-    /** The process's way to the disk; {@code loop} forgets what a dead process waits for. */
+    /** Opens the store for one process. {@code loop} drops the callbacks after that process has crashed. */
     RecordStore openedBy(Loop loop) {
         return new Opened(loop);
     }
@@ -73,7 +74,10 @@ final class SimulatedStore {
     private final class Opened implements RecordStore {
         private final Loop loop;
         private final long floor = reserved;
-        /** Durable and told; a version that is durable but not yet told to its process is not shown. */
+        /**
+         * Records that are visible to this process. A durable record becomes visible only when its append callback
+         * runs.
+         */
         private final Map<Integer, Map<Key, Held>> shown = new HashMap<>();
 
         Opened(Loop loop) {

@@ -6,7 +6,7 @@ import io.kvcluster.node.command.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An operation's way as lines of text. */
+/** Records the trace events of an operation as lines of text. */
 record ToldTrace(List<String> told) implements OperationTrace {
     static final String CONTEXT = "this trace";
 

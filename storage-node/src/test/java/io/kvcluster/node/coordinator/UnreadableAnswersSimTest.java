@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** What a replica says that no value comes of is a refusal: nobody's process ends of it. */
+/** A malformed response from a replica counts as a refusal and crashes no node. */
 class UnreadableAnswersSimTest {
     private static final long MILLIS = 1_000_000;
 

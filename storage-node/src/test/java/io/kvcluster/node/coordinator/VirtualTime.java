@@ -4,7 +4,7 @@ import io.kvcluster.node.seams.Loop;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
-/** One queue of events for a whole simulated cluster. Same events in, same order out. */
+/** The event queue of a simulated cluster. Events run in a deterministic order. */
 final class VirtualTime {
     private record Event(long at, long sequence, Runnable task) implements Comparable<Event> {
         @Override
@@ -30,7 +30,7 @@ final class VirtualTime {
         at(now + nanos, task);
     }
 
-    /** Runs until nothing is left or the condition holds. */
+    /** Runs events until the condition holds or the queue is empty. */
     void runUntil(BooleanSupplier done) {
         while (!done.getAsBoolean()) {
             Event next = events.poll();
@@ -42,7 +42,7 @@ final class VirtualTime {
         }
     }
 
-    /** A loop of one process: its tasks vanish when the process has died, and wait while it is paused. */
+    /** An event loop of one process. Its tasks are dropped after a crash and deferred during a pause. */
     final class ProcessLoop implements Loop {
         private final BooleanSupplier alive;
         private final java.util.function.LongSupplier pausedUntil;

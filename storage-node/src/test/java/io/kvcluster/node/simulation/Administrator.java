@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The person who confirms a forced recovery when the nodes' reports ask for one. A request that {@link Losses} does not justify is a
- * violation: it would tell a user to accept a loss that did not happen.
+ * Simulates the administrator who confirms a forced recovery when the nodes' reports call for one. A request that
+ * {@link Losses} does not justify is a violation, because it would ask a user to accept a loss that did not happen.
  */
 final class Administrator {
     private static final long MILLIS = 1_000_000;
     private static final long POLL_MILLIS = 250;
 
-    /** A request counts when it has lasted this long under one ring. */
+    /** How long a request must persist under one ring before it is confirmed. */
     private static final long PATIENCE_MILLIS = 3_000;
 
     private final SimCluster cluster;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With every disk full, puts are refused at once, reads and deletes work at every level, and deletes free space. */
+/** With every disk full, puts fail immediately, reads and deletes work at every level, and deletes free space. */
 class AllDisksFullTest {
     private static final String VALUE = "x".repeat(1_000);
     private static final int MORE_THAN_FIT = 600;
@@ -90,7 +90,7 @@ class AllDisksFullTest {
         for (SimMachine machine : strong.replicas()) {
             machine.disk.capacity(SimCluster.DISK_BYTES - machine.disk.freeBytes() + 6 * SimCluster.SEGMENT_BYTES);
         }
-        strong.pass(1_500); // the nodes look at their disks once a second
+        strong.pass(1_500); // nodes check their free space once per second
     }
 
     /** Shrinks all disks, and writes until each one is full. Returns the keys that were acknowledged. */

@@ -6,7 +6,10 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a read gave before the new replicas are asked, a read of the new replicas gives too. */
+/**
+ * During a move, a value that was read from the source replicas is also returned by a later read from the target
+ * replicas.
+ */
 class BothSetsTest {
     @Test
     void whatAReadOfTheOldReplicasGaveIsHeldByTheNewOnes() {
@@ -21,8 +24,9 @@ class BothSetsTest {
     }
 
     /**
-     * Of the old replicas one leaves. A write reaches that one alone, for its coordinator ends, after the copies are complete. Two of three
-     * old replicas are as many as must hold an answer there: only the new set's rule brings it to two of those that are asked next.
+     * One source replica is leaving. After the partition has been copied, a write reaches only that replica, because
+     * its coordinator crashes. A write-back to two of the three source replicas satisfies the source quorum. Only the
+     * additional target quorum puts the value on two of the replicas that serve the next read.
      */
     private static List<List<String>> readBeforeAndAfter(MoveFault fault) {
         MoveScript script = new MoveScript(4, 3, fault);
@@ -31,7 +35,7 @@ class BothSetsTest {
         SimMachine reads = move.stay().getFirst();
         SimMachine lacks = move.stay().getLast();
 
-        script.cluster.world.runForMillis(2_000); // the exchanges of the copies end
+        script.cluster.world.runForMillis(2_000); // lets the repair sessions of the move finish
         script.putThatReachesOnly(move.leaves(), move.key(), "seen");
         move.leaves().boot();
         script.cut(lacks, List.of(reads, move.leaves()));

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Decides from what clients saw whether every level kept its promise. The first violation is the answer. */
+/** Validates the client history against the guarantees of each consistency level, and reports the first violation. */
 final class Checks {
     private static final HistoryChecker REGISTERS = new HistoryChecker(new NoInventedValues(), new Linearizability());
     private static final HistoryChecker VALUES = new HistoryChecker(new NoInventedValues());
@@ -23,8 +23,8 @@ final class Checks {
     private final long clockSlackNanos;
 
     /**
-     * @param damaged machines on whose disks something was lost or turned: what was promised there alone may be gone
-     * @param clockSlackNanos by so much stamps may be ahead of, or behind, the world
+     * @param damaged machines that lost data; writes acknowledged by such a machine alone may be gone
+     * @param clockSlackNanos maximum difference between HLC timestamps and virtual time
      */
     Checks(List<SimOperation> operations, Set<String> damaged, long clockSlackNanos) {
         this.operations = operations;

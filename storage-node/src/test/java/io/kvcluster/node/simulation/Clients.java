@@ -19,14 +19,20 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Clients that run one random operation after the other, on keys of the kinds that the policy allows ({@link KeyKind}). */
+/**
+ * Simulated clients. Each runs a sequence of random operations on keys of the kinds that the policy allows ({@link
+ * KeyKind}).
+ */
 final class Clients {
-    /** Reads every key when all is over. */
+    /** The name of the client that performs the final read of every key. */
     static final String LAST = "last";
 
     private static final long MILLIS = 1_000_000;
     private static final int LARGE = 4_500;
-    /** One of so many writes of registers is looked at while it is under way, so often. */
+    /**
+     * One in this many register writes is accompanied by concurrent reads. The next two constants set their number and
+     * spacing.
+     */
     private static final int LOOKED_AT = 2;
 
     private static final int LOOKS = 5;
@@ -41,7 +47,7 @@ final class Clients {
     private final RandomGenerator random;
     private final List<String> keys;
     private final Map<String, byte[]> contexts = new HashMap<>();
-    /** The version that a client saw last of a key. */
+    /** The version that each client last saw, by client and key. */
     private final Map<String, Long> versions = new HashMap<>();
 
     final List<SimOperation> operations = new ArrayList<>();
@@ -100,7 +106,7 @@ final class Clients {
         });
     }
 
-    /** All use the same few, and soon others: so groups take keys over again and again while quorums write them. */
+    /** All clients share a key that changes frequently, so that key promotions keep racing with leaderless writes. */
     private String keyOfTheMoment() {
         String key = KeyKind.strong(cluster.plan.policy(), (int) (cluster.world.nanos() / (KEY_MILLIS * MILLIS)));
         if (!keys.contains(key)) {
@@ -113,7 +119,9 @@ final class Clients {
         return !(operation.action instanceof Action.Get);
     }
 
-    /** While a write is under way: what one read showed the next must not miss, whoever is asked. */
+    /**
+     * Issues sequential reads on random nodes during a write. No read may return an older value than the one before it.
+     */
     private void look(String key, int left) {
         cluster.world.at(random.nextInt(LOOK_MILLIS) * MILLIS, () -> {
             SimOperation read = new SimOperation(++ids, "looker", quorum(key, Action.get()), cluster.world.nanos());
@@ -154,7 +162,9 @@ final class Clients {
         return dice < 17 || kind == KeyKind.SET ? Action.put("v" + values++) : Action.delete();
     }
 
-    /** Notes it, sends it, and goes on when it is answered or, at the latest, a little after its deadline. */
+    /**
+     * Records and sends the operation. Runs {@code then} on the response, or at the latest shortly after the deadline.
+     */
     private void submit(SimOperation operation, SimMachine machine, int budgetMillis, Runnable then) {
         operations.add(operation);
         cluster.trace.say(operation.client, () -> operation.asked() + " of " + machine.name);
@@ -167,7 +177,7 @@ final class Clients {
                 () -> end(operation, new Outcome.Unknown(Reason.PEER_LOST, "no answer"), ended, then));
     }
 
-    /** A follower names the leader, which is asked then; that one may be none any more. */
+    /** Sends the command and follows redirects to the leader, which may itself have lost leadership. */
     private void ask(SimMachine machine, Command command, Consumer<Outcome> then) {
         cluster.world.at(
                 latency(),
@@ -216,7 +226,10 @@ final class Clients {
                 .withCondition(version == null ? null : new RequestContext.Condition.IfVersion(version));
     }
 
-    /** Some are so large that reads ask for digests; few where many may stand side by side, for a segment must hold them all. */
+    /**
+     * Some values are large enough that reads use digests. They are rarer under policies with siblings, because all
+     * siblings must fit in one segment.
+     */
     private byte[] bytes(SimOperation put) {
         boolean large = switch (cluster.plan.policy()) {
             case LAST_WRITER_WINS, GROUPS, MODES, RECOVERY -> put.id % 23 == 0;
@@ -226,7 +239,7 @@ final class Clients {
         return (large ? put.value() + " " + "x".repeat(LARGE) : put.value()).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Writes and reads, while it is up, what level local promises on this machine alone: as its power goes, and when it is back. */
+    /** Writes and reads at level local on this machine, around a power loss and after the restart. */
     void watch(SimMachine machine) {
         for (String key : keys) {
             if (KeyKind.of(key) == KeyKind.ANY) {
@@ -247,9 +260,13 @@ final class Clients {
         submit(new SimOperation(++ids, "watcher", local, cluster.world.nanos()), machine, 100, () -> {});
     }
 
-    // --- when the clients are done
+    // --- after the load has ended
 
-    /** A last read of every key: again and again until it is answered. @return hears how many are left */
+    /**
+     * Reads every key a final time, retrying until each read succeeds.
+     *
+     * @return a supplier of the number of keys that remain
+     */
     IntSupplier readAll(ConsistencyLevel level, List<SimMachine> machines, Consumer<SimOperation> answered) {
         int[] left = {keys.size()};
         keys.forEach(key -> untilAnswered(
@@ -270,7 +287,11 @@ final class Clients {
                 .orElse("");
     }
 
-    /** A write and then a read of each of some keys at quorum, until they are answered. @return hears how many are left */
+    /**
+     * Writes and then reads each given key at quorum, retrying until both succeed.
+     *
+     * @return a supplier of the number of keys that remain
+     */
     IntSupplier probe(List<String> probes, List<SimMachine> machines) {
         int[] left = {probes.size()};
         for (String key : probes) {

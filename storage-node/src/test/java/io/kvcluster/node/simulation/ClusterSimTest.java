@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whole clusters in virtual time: every promise is kept under every fault, and a rule that is taken away is missed. */
+/** Simulates whole clusters. Every guarantee must hold under every fault, and every planted fault must be detected. */
 class ClusterSimTest {
-    /** Few seeds show {@link SeededFault#SKIP_WRITE_BACK}. */
+    /** Few seeds detect {@link SeededFault#SKIP_WRITE_BACK}. */
     private static final long WRITE_BACK_SEED = 562;
 
     private static final int SEEDS = 200;
@@ -24,7 +24,7 @@ class ClusterSimTest {
                 .as(runs.summary())
                 .isEmpty();
         assertThat(runs.answered())
-                .as("a run that shows little proves little: " + runs.summary())
+                .as("successful operations (too few would make the test vacuous): " + runs.summary())
                 .isGreaterThan(SEEDS * 120L);
     }
 
@@ -32,11 +32,11 @@ class ClusterSimTest {
     @EnumSource
     void aRuleThatIsTakenAwayIsMissed(SeededFault fault) {
         assertThat(fault.planted.apply(() -> SimRuns.showsFault(SEEDS, fault::run, WRITE_BACK_SEED)))
-                .as("one of " + SEEDS + " seeds shows that " + fault + " breaks a promise")
+                .as("one of " + SEEDS + " seeds detects that " + fault + " violates a guarantee")
                 .isTrue();
     }
 
-    /** Seeds that showed bugs once, by what they showed. */
+    /** Replays the plans that once exposed a bug. */
     @ParameterizedTest
     @EnumSource
     void whatWasFoundOnceStaysFixed(Found found) {
@@ -53,7 +53,7 @@ class ClusterSimTest {
         }
     }
 
-    /** Salts of hash tables, identity hashes and what the compiler did so far differ there. */
+    /** Hash table salts, identity hash codes and JIT state differ in another JVM. */
     @Test
     void theSameSeedGivesTheSameTraceInAnotherProcess() throws Exception {
         long seed = 11;

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Versions of a key grow with each write that its group decides. So a conditional write that was applied follows the very version that it
- * names, with nothing between them; one that was refused was told another.
+ * The versions of a key increase with each write that its Raft group commits. An applied conditional write must
+ * therefore directly follow the version that it names. A refused one must have reported a different version.
  */
 final class CompareAndSetCheck implements KeyCheck {
     @Override
@@ -46,7 +46,10 @@ final class CompareAndSetCheck implements KeyCheck {
         return Optional.empty();
     }
 
-    /** A write that was refused for its condition was told what is there: it read that. Of versions that nobody knows otherwise nothing follows. */
+    /**
+     * Adds a read for each write that was refused with a version mismatch, because the refusal reveals the current
+     * version. Versions whose value is unknown are skipped.
+     */
     static List<SimOperation> withReads(List<SimOperation> operations) {
         Map<Long, String> values = new HashMap<>();
         for (SimOperation operation : operations) {

@@ -2,7 +2,7 @@ package io.kvcluster.node.simulation;
 
 import java.util.List;
 
-/** Reads of one key in the order of versions, where absence is a version too. */
+/** Determines the version that a read of one key observed. An absent key counts as the version of its delete. */
 final class Deletes {
     private final List<SimOperation> operations;
 
@@ -15,7 +15,10 @@ final class Deletes {
         return read.newestVersion() > 0 ? read.newestVersion() : newestDelete(read);
     }
 
-    /** The greatest version that a delete seen as absence may have; unbounded when the outcome of one is not known. */
+    /**
+     * Returns the greatest version of a delete that the read may have observed. Unbounded if the outcome of such a
+     * delete is unknown.
+     */
     private long newestDelete(SimOperation read) {
         long newest = 0;
         for (SimOperation delete : operations) {

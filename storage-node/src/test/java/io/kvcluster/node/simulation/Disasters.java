@@ -51,7 +51,7 @@ final class Disasters {
         }
     }
 
-    /** Lets virtual time pass until the fault has happened. */
+    /** Advances virtual time and injects the fault. */
     void strike() {
         cluster.world.runForMillis(700 + random.nextInt(1_000));
         int nodes = cluster.machines.size();

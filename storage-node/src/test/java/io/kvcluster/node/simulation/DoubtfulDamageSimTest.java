@@ -6,9 +6,12 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import org.junit.jupiter.api.Test;
 
-/** Two damages of one disk: a replica doubts its copy, and a record in it that nobody else has cannot be read. */
+/** One disk is damaged twice: a replica is suspect, and it has an unreadable record that exists on no other replica. */
 class DoubtfulDamageSimTest {
-    /** What it cannot give must not keep it from taking all that the others have; afterwards it is given up as any such record. */
+    /**
+     * The unreadable record must not block the replica's repair. Afterwards it is discarded like any other irreparable
+     * record.
+     */
     @Test
     void itsDoubtEndsAndThenTheRecordIsGivenUp() {
         SimPlan.Upkeep eager = new SimPlan.Upkeep(200, 1_000, 3 * 3_600_000, 100);
@@ -20,7 +23,7 @@ class DoubtfulDamageSimTest {
         script.putThatReachesOnly(damaged, key, "damaged");
         script.cut(damaged, script.othersThan(damaged));
         damaged.boot();
-        script.await("it is back", () -> script.ring().equals(damaged.ring()));
+        script.await("the node has restarted", () -> script.ring().equals(damaged.ring()));
         script.damage(damaged, "damaged");
         script.doubt(damaged, partition);
 

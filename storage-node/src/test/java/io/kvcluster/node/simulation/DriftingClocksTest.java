@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three nodes whose clocks nobody sets, each 50 ppm faster than the next, for 30 days: whole nodes and the machine of rings, with
- * restarts and replaced disks all the way. Hours in which nothing happens are left out: only what they do to the clocks is done.
+ * Runs three nodes with unsynchronized clocks, each 50 ppm faster than the next, for 30 days. The test uses complete
+ * nodes and the real ring state machine, with restarts and disk replacements throughout. Idle hours are skipped by
+ * applying only their drift to the clocks.
  */
 class DriftingClocksTest {
     private static final int DAYS = 30;
@@ -24,7 +25,7 @@ class DriftingClocksTest {
     private static final int PPM = 50;
     private static final long HOUR = 3_600_000;
     private static final long DRIFT_MILLIS = HOURS * HOUR * PPM / 1_000_000;
-    /** Values at quorum are written, and read, at whichever node serves. */
+    /** Time allowed for a quorum read or write to succeed on any node. */
     private static final long WITHIN_MILLIS = 20_000;
 
     private final Key key = Key.of("key");
@@ -35,9 +36,9 @@ class DriftingClocksTest {
 
         assertThat(script.cluster.machines)
                 .allSatisfy(machine -> assertThat(aheadMillis(script, machine))
-                        .as("%s follows no clock that is wrong", machine.name)
+                        .as("%s does not follow a skewed clock", machine.name)
                         .isLessThan(3_000));
-        assertThat(outOfStep(script)).as("they say so").containsExactly("node-0", "node-2");
+        assertThat(outOfStep(script)).as("nodes that report clock skew").containsExactly("node-0", "node-2");
     }
 
     @Test
@@ -47,7 +48,9 @@ class DriftingClocksTest {
                 .isInstanceOf(AssertionError.class);
     }
 
-    /** As a cluster does that a fast clock once led away: all stamps, also those on the disks, are an hour ahead. */
+    /**
+     * All HLC timestamps, including those on disk, are an hour ahead, as in a cluster that once followed a fast clock.
+     */
     @Test
     void aClusterThatIsAheadOfAllClocksGoesOnAndTakesNewStores() {
         MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
@@ -92,7 +95,7 @@ class DriftingClocksTest {
                         Outcome.NotApplied.class,
                         refused -> assertThat(refused.reason()).isEqualTo(Reason.CLOCK_SKEW));
         assertThat(script.put(script.cluster.machine("node-1"), key, "kept", ConsistencyLevel.ALL))
-                .as("it still holds its copy")
+                .as("the skewed node still accepts writes as a replica")
                 .isInstanceOf(Outcome.Applied.class);
         wrong.kill();
         wrong.boot();
@@ -152,7 +155,7 @@ class DriftingClocksTest {
         return found[0];
     }
 
-    /** As a client does: one node after the other. */
+    /** Tries one node after another, as a client does. */
     private static void anyAnswer(MoveScript script, Predicate<SimMachine> answered) {
         long until = script.cluster.world.nanos() + WITHIN_MILLIS * 1_000_000;
         while (script.cluster.machines.stream().filter(SimMachine::speaks).noneMatch(answered)) {
@@ -161,7 +164,7 @@ class DriftingClocksTest {
         }
     }
 
-    /** Its HLC, of the clock in the middle. */
+    /** Returns how far the machine's HLC is ahead of the median wall clock. */
     private static long aheadMillis(MoveScript script, SimMachine machine) {
         return Hlc.millis(Objects.requireNonNull(machine.core())
                         .replicas()

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Shows records that are on their way to the disk as if they were there already, and may say that they are. */
+/** A planted fault: records are visible, and optionally acknowledged, before they are durable. */
 final class EarlyRecords extends RecordsAround {
     private static final int NO_SEGMENT = Integer.MAX_VALUE;
 
@@ -22,7 +22,7 @@ final class EarlyRecords extends RecordsAround {
 
     private final boolean acknowledges;
 
-    /** @param acknowledges says that they are */
+    /** @param acknowledges whether appends are also acknowledged before they are durable */
     EarlyRecords(RecordStore records, boolean acknowledges) {
         super(records);
         this.acknowledges = acknowledges;

@@ -18,22 +18,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What must become of a cluster once the faults are over, step by step; the first step that does not end in a virtual minute is the
- * violation.
- *
+ * Checks the cluster after the faults have stopped. The first step that does not finish within a virtual minute is
+ * reported as the violation.
  * <ol>
- *   <li>It makes progress in every partition, also while one machine is away.
- *   <li>All machines that can serve do, under one ring.
- *   <li>Every key is read: the checks of what clients saw take these reads in.
- *   <li>No hint is left, no replica doubts itself, and replicas are equal: by that alone when no process has ended, else after one
- *       exchange of every pair.
- *   <li>Tombstones are collected, every key reads as before, and a search finds the keys that have values.
+ * <li>Every partition makes progress, even while one machine is down.
+ * <li>All machines that can serve do so, under the same ring.
+ * <li>Every key is read. These reads become part of the checked history.
+ * <li>No hints remain, no replica is suspect, and all replicas are equal. Hinted handoff alone must achieve this if no
+ * process has exited; otherwise every pair of replicas is repaired.
+ * <li>Tombstones are collected, every key reads as before, and a search finds exactly the keys that have values.
  * </ol>
  */
 final class Ending {
     private static final long SECOND = 1_000_000_000L;
     private static final int MANY_NAMES = 1_000;
-    /** What the clients asked for last is applied by then, or never: twice the longest deadline, for one that was forwarded. */
+    /**
+     * After this time, the clients' last requests have been applied or never will be. It is twice the longest deadline,
+     * to allow for forwarding.
+     */
     private static final long LATE_MILLIS = 1_500;
 
     private final SimCluster cluster;
@@ -66,7 +68,7 @@ final class Ending {
         searched(last);
     }
 
-    /** A search over all partitions finds the keys that have values, and no other. */
+    /** Checks that a search over all partitions finds exactly the keys that have values. */
     private void searched(Map<String, TreeSet<String>> values) {
         if (!everyDiskKept()
                 || cluster.plan.policy() == Policy.CHANGING
@@ -91,7 +93,7 @@ final class Ending {
         });
     }
 
-    /** Of what all replicas were asked for: a quorum may see a part only of what was written at a weaker level. */
+    /** Compares only reads at level all, because a quorum read may miss writes made at a weaker level. */
     private void same(Map<String, TreeSet<String>> before, Map<String, TreeSet<String>> after) {
         if (!everyDiskKept()) {
             return;
@@ -109,7 +111,10 @@ final class Ending {
         return cluster.machines.stream().noneMatch(machine -> machine.lostData || machine.failed);
     }
 
-    /** Of a register the newest version alone: what else a change of the policy may show is no matter. */
+    /**
+     * When the policy changes, only the newest version is compared. A change may expose other siblings, which is
+     * harmless.
+     */
     private TreeSet<String> valuesOf(SimOperation read) {
         if (cluster.plan.policy() != Policy.CHANGING) {
             return new TreeSet<>(read.elements());
@@ -118,12 +123,13 @@ final class Ending {
         return register == null ? new TreeSet<>() : new TreeSet<>(Set.of(register));
     }
 
-    /** With a quorum alive, everything goes on. */
+    /** Checks that every partition serves while a quorum is alive. */
     private void progress() {
         List<SimMachine> sound = cluster.machines.stream()
                 .filter(machine -> !machine.failed
                         && !machine.lostData
-                        && machine.failedForces <= Faults.MAX_FSYNC_ERRORS) // or it may be about to give up
+                        // with more fsync errors, the store may be about to fail
+                        && machine.failedForces <= Faults.MAX_FSYNC_ERRORS)
                 .toList();
         boolean oneMayLack = cluster.plan.leaveOneAway()
                 && sound.size() == cluster.machines.size()
@@ -135,7 +141,7 @@ final class Ending {
                 .filter(machine -> away.filter(machine::equals).isEmpty())
                 .toList();
         if (cluster.broken().isEmpty()) {
-            done("every partition takes a write and gives it back", clients.probe(probes(), there));
+            done("every partition accepts a write and serves a read", clients.probe(probes(), there));
             cluster.reachedIf(away.isPresent(), Mark.WENT_ON_WITHOUT_ONE);
         }
         away.ifPresent(SimMachine::comeBack);
@@ -145,7 +151,7 @@ final class Ending {
         return cluster.serving().stream().flatMap(machine -> Stream.ofNullable(machine.ring()));
     }
 
-    /** One key of each partition. */
+    /** Returns one key of each partition. */
     private List<String> probes() {
         Ring ring = rings().findFirst().orElseThrow();
         Map<Integer, String> probes = new LinkedHashMap<>();
@@ -156,7 +162,7 @@ final class Ending {
         return new ArrayList<>(probes.values());
     }
 
-    /** At the strongest level that the machines left can serve. By key: the values found. */
+    /** Reads every key at the strongest level that the remaining machines can serve, and returns the values by key. */
     private Map<String, TreeSet<String>> read() {
         ConsistencyLevel level = everyDiskKept() ? ConsistencyLevel.ALL : ConsistencyLevel.QUORUM;
         Map<String, TreeSet<String>> found = new LinkedHashMap<>();
@@ -174,18 +180,19 @@ final class Ending {
     }
 
     /**
-     * While no process has ended, whoever sent a write knows who missed it. A change of the policy needs exchanges too: one replica
-     * may have merged under the old one what its neighbour merged under the new one.
+     * Waits until the replicas are equal. If no process has exited, hints cover every missed write. A policy change
+     * also requires anti-entropy repair, because two replicas may have merged the same versions under different
+     * policies.
      */
     private void equal() {
         cluster.await("no hint is left", () -> replicas.hints() == 0);
-        await("no replica doubts what it holds", false, replicas::doubt);
-        // runs with groups are long enough for some replicas to have collected a tombstone, and others not yet
+        await("no replica is suspect", false, replicas::doubt);
+        // Runs with Raft groups last long enough that only some replicas may have collected a tombstone.
         boolean byHintsAlone = cluster.isUnbroken()
                 && cluster.plan.policy() != Policy.CHANGING
                 && !cluster.plan.policy().hasGroups();
         await(
-                byHintsAlone ? "replicas are equal without being asked to" : "replicas are equal",
+                byHintsAlone ? "replicas are equal without a requested repair" : "replicas are equal",
                 !byHintsAlone,
                 replicas::difference);
         cluster.reachedIf(
@@ -193,16 +200,17 @@ final class Ending {
                 Mark.EQUAL_BY_HINTS_ALONE);
     }
 
-    /** As long as every replica answers, what all have exchanged is collected. */
+    /** If every replica is available, all tombstones that repair has covered must be collected. */
     private void collected() {
         if (cluster.serving().size() == cluster.machines.size()) {
-            cluster.world.runForMillis(cluster.plan.upkeep().coverLagMillis()); // exchanges cover what is older
+            // repair covers only records older than this lag
+            cluster.world.runForMillis(cluster.plan.upkeep().coverLagMillis());
             await("tombstones are collected", true, replicas::tombstone);
             await("replicas are equal after collection", true, replicas::difference);
         }
     }
 
-    /** @param repair whether every pair of replicas is asked to exchange, again and again */
+    /** @param repair whether to trigger anti-entropy repair repeatedly while waiting */
     private void await(String what, boolean repair, Supplier<Optional<String>> wrong) {
         long[] next = {cluster.world.nanos()};
         cluster.await(

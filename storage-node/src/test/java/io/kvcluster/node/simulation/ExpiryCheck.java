@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A register whose values may expire. Expiry is judged by stamps, which may be off by some slack, but once a read said that a value
- * is gone it is gone; it is gone in time; and it is there as long as it must be.
+ * Checks a register whose values may expire. Expiry uses HLC timestamps, which may be off by the slack. A value must
+ * remain readable until its TTL ends, must expire on time, and must not reappear after a read has missed it.
  */
 final class ExpiryCheck implements KeyCheck {
     private static final long MILLIS = 1_000_000;
@@ -50,7 +50,7 @@ final class ExpiryCheck implements KeyCheck {
         return Optional.empty();
     }
 
-    /** Nothing else can have been written meanwhile, and its time had not come. */
+    /** Whether the read must return the put's value: it has not expired, and no other write can have replaced it. */
     private boolean mustBeSeen(SimOperation put, SimOperation read, List<SimOperation> operations) {
         boolean alive = put.ttlMillis == 0 || read.completed < put.invoked + put.ttlMillis * MILLIS - slackNanos;
         return alive

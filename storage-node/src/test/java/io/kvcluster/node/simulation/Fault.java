@@ -2,11 +2,13 @@ package io.kvcluster.node.simulation;
 
 import java.util.List;
 
-/** What can go wrong. A seed draws some of them, so that rare combinations are not drowned by frequent ones. */
+/**
+ * The kinds of injected faults. Each seed enables a subset, so that frequent combinations do not crowd out rare ones.
+ */
 enum Fault {
     KILL,
     POWER_CUT,
-    /** All machines lose power at once. */
+    /** All machines lose power simultaneously. */
     BLACKOUT,
     STOP,
     /** A machine is off until the faults stop. */
@@ -23,10 +25,10 @@ enum Fault {
     BIT_FLIP,
     LOST_DISK;
 
-    /** Those that take from a disk what was durable. */
+    /** Faults that destroy durable data. */
     static final List<Fault> OF_DISKS = List.of(FSYNC_ERROR, BIT_FLIP, LOST_DISK);
 
-    /** Those that end no process and refuse no write. */
+    /** Faults that terminate no process and cause no write to be refused. */
     static final List<Fault> GENTLE =
             List.of(PAUSE, PARTITION, PARTITION_ONE_WAY, BREAK_LINKS, SLOW_LINK, CLOCK_JUMP, SLOW_DISK);
 }

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** What goes wrong, and when it is over. Every fault ends by itself, or at the latest with {@link #stop}. */
+/** Injects random faults. Each fault ends after a random time, or at the latest on {@link #stop}. */
 final class Faults {
     private static final long MILLIS = 1_000_000;
-    /** One more within an hour, and the store gives up. */
+    /** One more fsync error within an hour makes the store fail permanently. */
     static final int MAX_FSYNC_ERRORS = 2;
 
     private static final int BITS = 40;
-    /** Shorter and longer than it takes until a silent member is given up, and all that it held is elsewhere. */
+    /** Maximum outage. An outage can be shorter or longer than the replacement of an unreachable member. */
     private static final int OUTAGE_MILLIS = 9_000;
 
     private final SimCluster cluster;
@@ -24,7 +24,7 @@ final class Faults {
     private final Consumer<SimMachine> watcher;
     private boolean stopped;
 
-    /** @param watcher hears of a machine whose power is about to go */
+    /** @param watcher called with each machine that is about to lose power */
     Faults(SimCluster cluster, Consumer<SimMachine> watcher) {
         this.cluster = cluster;
         this.watcher = watcher;
@@ -63,7 +63,7 @@ final class Faults {
                 if (machine.isUp() && random.nextBoolean()) {
                     machine.cutPowerInACall(random.nextInt(10), random.nextBoolean());
                 } else {
-                    // in the middle of a force that takes long
+                    // lose power during a slow fsync
                     machine.timed.forceNanos((5 + random.nextInt(40)) * MILLIS);
                     machine.losePowerAfter((10 + random.nextInt(100)) * MILLIS);
                 }
@@ -142,7 +142,10 @@ final class Faults {
         }
     }
 
-    /** A disk that failed fails again, until it is replaced; at first the one that is written to most. */
+    /**
+     * Returns the machine with the most fsync errors, so that one disk keeps failing until it is replaced. Ties go to
+     * the fullest disk.
+     */
     private SimMachine worstDisk() {
         return Collections.max(
                 cluster.machines.stream().filter(machine -> !machine.gone).toList(),
@@ -151,7 +154,10 @@ final class Faults {
                         .thenComparing(machine -> machine.name));
     }
 
-    /** One machine only, in the whole run; or, where lost disks are replaced, until the others have made up for it. */
+    /**
+     * Only one machine may lose data in a run. If lost disks are replaced, another may lose data once the replicas have
+     * been restored.
+     */
     private boolean mayLoseData(SimMachine machine) {
         return cluster.machines.stream()
                 .allMatch(other -> other == machine || !(other.unhealed || other.failedForces > MAX_FSYNC_ERRORS));
@@ -167,7 +173,7 @@ final class Faults {
         cluster.world.at(millis * MILLIS, machine::resume);
     }
 
-    /** From all others, or from some of them. */
+    /** Partitions the machine from all other machines or from a random subset. */
     private void partition(SimMachine machine, boolean oneWay) {
         boolean outgoing = random.nextBoolean();
         boolean all = random.nextBoolean();
@@ -204,7 +210,7 @@ final class Faults {
         later(1_000, () -> cluster.network.slow(machine.name, other.name, 0));
     }
 
-    /** Returns by how much it jumped. */
+    /** Sets a random clock offset and returns the size of the jump in milliseconds. */
     private long setClock(SimMachine machine) {
         int spread = cluster.plan.clockSpreadMillis();
         long before = machine.clock.offsetMillis();
@@ -214,7 +220,7 @@ final class Faults {
         return offset - before;
     }
 
-    /** Everything that still lasts is over; machines that can start do, but for the one that is left away. */
+    /** Ends all active faults and starts every machine that can start, except the given one. */
     void stop(Optional<SimMachine> leftAway) {
         stop(leftAway, true);
     }

@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** A partition is copied between the fences of a key and its first entry. Chance does not give that: the moment is short. */
+/**
+ * A partition is copied after a key has been fenced but before its first Raft entry. Random schedules miss this short
+ * window.
+ */
 class FencedCopyTest {
     private static final int PARTITION = 0;
 
@@ -46,7 +49,7 @@ class FencedCopyTest {
         return script.get(copies, key, ConsistencyLevel.LOCAL);
     }
 
-    /** As a leader does that ends right after. */
+    /** Fences the key like a leader that crashes immediately afterwards. */
     private static void fence(MoveScript script, SimMachine machine, Key key) {
         PartitionReplica replica =
                 Objects.requireNonNull(machine.core()).replicas().get(PARTITION);

@@ -10,8 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Disk damage can destroy a tombstone and expose the value that it deleted. Repair must remove that value, also if an interrupted takeover has
- * left a fence on the key.
+ * Disk damage can destroy a tombstone and expose the value that it deleted. Repair must remove that value, even if an
+ * interrupted key promotion has left a fence on the key.
  */
 class FencedResurrectionTest {
     private static final int PARTITION = 0;

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A seeded fault: a fence holds only as long as the process that made it. */
+/** A planted fault: fences are lost when the process restarts. */
 final class ForgetsFences extends RecordsAround {
     private final Set<Key> written = new HashSet<>();
 

@@ -2,9 +2,14 @@ package io.kvcluster.node.simulation;
 
 import java.util.EnumSet;
 
-/** Plans that showed a bug. A plan stands here whole, so that it means the same whatever {@link SimPlan#of} draws later. */
+/**
+ * Plans that once exposed a bug. Each is written out in full, so that changes to {@link SimPlan#of} do not affect it.
+ */
 enum Found {
-    /** A read at all let one replica hold its answer; the next read, at quorum, did not ask that one. */
+    /**
+     * A read at all returned a value that only one replica held. The next read, at quorum, did not contact that
+     * replica.
+     */
     READ_AT_ALL_KEPT_BY_ONE_REPLICA(new SimPlan(
             41,
             3,
@@ -22,8 +27,9 @@ enum Found {
             false,
             SimPlan.Upkeep.USUAL)),
     /**
-     * A full disk refused the coordinator's own append after the stamped record was sent. It forgot the dot, the context of its
-     * next stamp on the key covered it, and under Siblings a write that the others had acknowledged was gone.
+     * A full disk refused the coordinator's own append after the record had been sent to the other replicas. The
+     * coordinator forgot the dot, and the context of its next write to the key covered it. Under Siblings, this lost an
+     * acknowledged write.
      */
     WHAT_A_FULL_DISK_REFUSED_WAS_COVERED_BY_THE_NEXT_STAMP(new SimPlan(
             157,
@@ -57,7 +63,10 @@ enum Found {
             30,
             false,
             SimPlan.Upkeep.USUAL)),
-    /** A ring with other quorums came while a suspect replica was healed: it forgot who had vouched, and asked nobody again for 10 minutes. */
+    /**
+     * The quorums changed while a suspect replica was being repaired. It forgot its completed repair sessions and
+     * started no new one for 10 minutes.
+     */
     A_RING_CAME_WHILE_A_REPLICA_WAS_HEALED(new SimPlan(
             893,
             3,
@@ -74,7 +83,9 @@ enum Found {
             30,
             false,
             new SimPlan.Upkeep(SimPlan.Upkeep.SELDOM, 1_498, 3 * 3_600_000, 1))),
-    /** A damaged record with a sibling that no other replica had: exchanges of its partition failed for ever. */
+    /**
+     * A damaged record had a sibling that no other replica held, so repair sessions of its partition failed forever.
+     */
     NOBODY_COULD_REPLACE_A_DAMAGED_RECORD(new SimPlan(
             307,
             3,
@@ -92,7 +103,10 @@ enum Found {
             30,
             true,
             new SimPlan.Upkeep(SimPlan.Upkeep.SELDOM, 556, 3 * 3_600_000, 1))),
-    /** The last exchange told the watermark to two of three: the third kept an expired key until its next exchange, 10 minutes later. */
+    /**
+     * The last repair session sent the watermark to only two of three replicas. The third kept an expired key until its
+     * next session, 10 minutes later.
+     */
     ONE_REPLICA_HEARD_NOTHING_OF_THE_WATERMARK(new SimPlan(
             4637,
             3,
@@ -127,8 +141,8 @@ enum Found {
             false,
             new SimPlan.Upkeep(109, 286, 1_184, 100))),
     /**
-     * Siblings became last-writer-wins. Two replicas settled a key, were left with a tombstone and collected it; the third kept
-     * the siblings, and the two took none of them back.
+     * The policy changed from Siblings to last-writer-wins. Two replicas reduced a key to a tombstone and collected it.
+     * The third kept the siblings, and the other two rejected them during repair.
      */
     ONE_REPLICA_KEPT_WHAT_OTHERS_HAD_SETTLED_AND_COLLECTED(new SimPlan(
             815,

@@ -13,7 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** One replica of a Raft group has a full disk. Another replica leads, so that the keys take writes while two of three disks have space. */
+/**
+ * One replica of a Raft group has a full disk. Leadership moves to another replica, so that writes succeed while two of
+ * three disks have space.
+ */
 class FullDiskSimTest {
     private static final int PARTITION = 3;
     private static final int WRITES = 60;
@@ -34,7 +37,7 @@ class FullDiskSimTest {
             applied = outcome instanceof Outcome.Applied ? applied + 1 : 0;
             script.cluster.world.runForMillis(100);
         }
-        assertThat(applied).as("writes in a row that were applied, in the end").isGreaterThan(WRITES / 3);
+        assertThat(applied).as("consecutive successful writes at the end").isGreaterThan(WRITES / 3);
         assertThat(script.leader(PARTITION)).isNotSameAs(full);
 
         full.fill(false);
@@ -42,7 +45,10 @@ class FullDiskSimTest {
         assertThat(script.get(full, key, ConsistencyLevel.STRONG)).containsExactly("v".repeat(100) + (WRITES - 1));
     }
 
-    /** A write has reached the leader's own disk alone when the group takes the key over: it was before that, or it never is. */
+    /**
+     * A write has reached only the leader's disk when the key is promoted. It must be ordered before the promotion or
+     * never take effect.
+     */
     @Test
     void aLeaderWithoutRoomForAFenceTakesOverWhatItHoldsItself() {
         MoveScript script = new MoveScript(3, 3, 2, 2, MoveFault.NONE);
@@ -81,7 +87,7 @@ class FullDiskSimTest {
         assertThat(script.get(leads, key, ConsistencyLevel.STRONG)).containsExactly(value);
     }
 
-    /** The last segments have room for some records more. */
+    /** Writes until the node refuses, because the active segments of a full disk still have space for a few records. */
     private static void fillUp(MoveScript script, SimMachine machine, String value) {
         machine.fill(true);
         Key filler = script.keyOf(PARTITION + 1);

@@ -12,11 +12,12 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Whom the simulated operator wants to be given up: a store whose machine has another disk, and, where the cluster heals, one that was
- * silent for long. At most a tenth of the members in a while, and at least one. What it remembers an operator keeps in the status.
+ * Selects the members that the simulated operator replaces: stores whose machine has a new disk and, if healing is
+ * enabled, stores that have been unreachable for too long. The limit per window is a tenth of the members, and at least
+ * one. The real operator keeps this state in the status.
  */
 final class GivingUp {
-    /** For an hour. */
+    /** Stands in for the real operator's one-hour window. */
     private static final long WINDOW_NANOS = 4_000_000_000L;
 
     private static final long MILLIS = 1_000_000;
@@ -32,7 +33,7 @@ final class GivingUp {
         this.replaceAfterNanos = (900 + 300 * (cluster.plan.seed() % 7)) * MILLIS;
     }
 
-    /** @param heard stores that spoke just now */
+    /** @param heard IDs of the stores that responded in this reconciliation */
     void listened(Ring ring, Set<String> heard) {
         silentSince
                 .keySet()
@@ -45,7 +46,7 @@ final class GivingUp {
         }
     }
 
-    /** By store id, with whether the disk is known to be gone. */
+    /** Returns the IDs of the stores to replace, each mapped to whether its disk is known to be lost. */
     Map<String, Boolean> wanted(Ring ring, Set<String> heard) {
         Map<String, Boolean> replace = new TreeMap<>();
         long budget = budget(ring);
@@ -91,7 +92,7 @@ final class GivingUp {
         return Math.max(1, ring.members().size() / 10) - times.size();
     }
 
-    /** Its machine speaks for another store. */
+    /** Whether the member's disk is marked as lost, or its machine reports a different store ID. */
     private boolean diskIsGone(Member member, Set<String> heard) {
         NodeCore core = cluster.machine(member.getName()).core();
         if (member.getDiskGone() || core == null) {
@@ -106,7 +107,7 @@ final class GivingUp {
         return cluster.heals && since != null && cluster.world.nanos() - since >= replaceAfterNanos;
     }
 
-    /** One ring was written after another. */
+    /** Records the replacements that the new ring starts. */
     void made(Ring before, Ring after) {
         for (Member member : after.members()) {
             MemberState was =
@@ -127,7 +128,7 @@ final class GivingUp {
         }
     }
 
-    /** What the others held of a lost disk is on as many again as before; so another one may be lost. */
+    /** Marks lost disks whose replicas have been fully restored, which allows another disk to be lost. */
     void noteHealed(Ring ring, Set<String> heard, Set<String> doubting) {
         boolean allSound = ring.members().stream()
                 .allMatch(member -> heard.contains(member.getStoreId()) && !doubting.contains(member.getStoreId()));

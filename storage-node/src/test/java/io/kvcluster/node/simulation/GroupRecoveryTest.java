@@ -295,7 +295,7 @@ class GroupRecoveryTest {
         throw new AssertionError("the log of " + machine.name + " lacks " + strong.key);
     }
 
-    /** All at once: no leader can restore one of them before the next is damaged. */
+    /** Damages the machines simultaneously, so that no leader can restore one before the next is damaged. */
     private static void loseUnknownData(StrongScript strong, List<SimMachine> machines) {
         machines.forEach(machine -> strong.script.cut(machine, strong.script.othersThan(machine)));
         machines.forEach(machine -> strong.script.doubt(machine, PARTITION));

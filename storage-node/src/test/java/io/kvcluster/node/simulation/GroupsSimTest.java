@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Raft groups and quorums decide on the same keys, while everything fails that may fail. */
+/** Raft groups and leaderless quorums operate on the same keys, under all faults. */
 class GroupsSimTest {
     private static final int SEEDS = 200;
     private static final int MOVING_SEEDS = 60;
@@ -38,10 +38,12 @@ class GroupsSimTest {
                 line -> {});
         assertThat(runs.failures().stream().map(Simulation.Result::describe)).isEmpty();
         assertThat(runs.unreached()).as(runs.summary()).isEmpty();
-        assertThat(runs.epochs()).as("a run that moves little proves little").isGreaterThan(MOVING_SEEDS * 20);
+        assertThat(runs.epochs())
+                .as("ring epochs (too few would make the test vacuous)")
+                .isGreaterThan(MOVING_SEEDS * 20);
     }
 
-    /** Groups of the log wait for more entries then, and everything that follows a write happens later. */
+    /** With busy CPUs, group commit waits for more entries, which delays everything that follows a write. */
     @Test
     void everyPromiseIsKeptWhileProcessorsAreBusy() {
         for (SimRuns.Kind kind : List.of(SimRuns.Kind.STILL, SimRuns.Kind.MOVING_GROUPS)) {
@@ -53,11 +55,18 @@ class GroupsSimTest {
     }
 
     /**
-     * Found once. A replica that lost records to a damaged disk was fenced for a deleted key, and brought its value back; entries that are delayed on
-     * purpose were stuck where a clock drifts; entries that give keys back waited for each other; a replica that lost records waited for the leader of a
-     * group that slept elsewhere; a store that had been away gave back a record without a stamp, and one that had been given up a deleted key that was
-     * written again since; a leader whose disk was full took a key over without what it held itself; after a power cut a replica kept entries behind a hole in its log, and
-     * believed that it had lost some that it had acknowledged.
+     * Seeds that once exposed these bugs:
+     * <ul>
+     * <li>A replica that had lost records to disk damage was fenced for a deleted key and restored its value.
+     * <li>Deliberately delayed entries got stuck under clock drift.
+     * <li>Key release entries waited for each other.
+     * <li>A replica that had lost records waited for the leader of a group that was dormant on the other replicas.
+     * <li>A returning store delivered a record without an HLC timestamp.
+     * <li>A replaced store delivered a deleted key that had since been written again.
+     * <li>A leader with a full disk promoted a key without including its own record.
+     * <li>After a power loss, a replica kept entries beyond a gap in its log and concluded that it had lost
+     * acknowledged entries.
+     * </ul>
      */
     @ParameterizedTest
     @CsvSource({
@@ -76,7 +85,7 @@ class GroupsSimTest {
         assertThat(kind.run(seed, false).violation()).isEmpty();
     }
 
-    /** It takes a power cut after the failure, and a page that no later group wrote again. */
+    /** Detection needs a power loss after the failed fsync, and a page that no later batch rewrote. */
     @Test
     void aFailedFsyncThatIsRepeatedIsNoticed() {
         long known = 640;
@@ -92,12 +101,12 @@ class GroupsSimTest {
         assertThat(SimRuns.Kind.GROUPS.run(known, false).violation()).isEmpty();
     }
 
-    /** Too few seeds show the write-back of an owned key, so PartitionReplicaTest checks that rule directly. */
+    /** Too few seeds detect the write-back of a Raft-owned key, so PartitionReplicaTest checks that rule directly. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUORUMS_WRITE_BACK_OWNED_KEYS")
     void aRuleThatIsTakenAwayIsMissed(GroupFault fault) {
         assertThat(fault.isFound(2 * SEEDS))
-                .as("a seed shows that " + fault + " breaks a promise")
+                .as("a seed detects that " + fault + " violates a guarantee")
                 .isTrue();
     }
 }

@@ -14,11 +14,14 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The end of a copy that a store may not keep: it is given away before it is dropped, and that always comes to an end. */
+/** A store drains a replica that it no longer owns before dropping it, and the drain always finishes. */
 class HandOverSimTest {
     private static final long UNREACHABLE_MILLIS = 5_000;
 
-    /** After the move nobody exchanges with the store that left, and no hint names what only it holds. */
+    /**
+     * After the move, no replica repairs with the store that left, and no hint exists for the write that only this
+     * store holds.
+     */
     @Test
     void whatOnlyTheStoreThatLeftHoldsIsGivenToAllBeforeItIsDropped() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
@@ -49,9 +52,9 @@ class HandOverSimTest {
     }
 
     /**
-     * The replicas exchange without it while it is cut off. Were a watermark to pass what only it holds, one of them would drop that as
-     * covered, and another, which had not heard of the watermark, take and show it: until the two merged, and a read missed what the one
-     * before it had shown.
+     * The other replicas run repair while the draining store is cut off. If the watermark passed a write that only this
+     * store holds, one replica would drop the write as covered. Another, not yet aware of the watermark, would accept
+     * and return it. After the two merged, a read would miss a value that an earlier read had returned.
      */
     @Test
     void noWatermarkPassesWhatAStoreThatLeftHasStillToHandOver() {
@@ -79,7 +82,9 @@ class HandOverSimTest {
                         .allMatch(machine -> script.repairedUpToMillis(machine, move.partition()) > written));
     }
 
-    /** Quorums may ask for more replicas than have their disks: then all that have are as many as there can be. */
+    /**
+     * A quorum may require more replicas than still have their disks. The replicas that have them must then suffice.
+     */
     @Test
     void anOlderCopyIsGivenUpAlsoWhenADiskOfThoseThatTakeItIsGone() {
         MoveScript script = new MoveScript(4, 3, MoveFault.NONE);
@@ -99,7 +104,7 @@ class HandOverSimTest {
         assertThat(script.get(move.joins(), move.key(), ConsistencyLevel.ALL)).containsExactly("kept");
     }
 
-    /** One that takes it doubts its own copy until it exchanged with the other, and what is handed over must not keep the two from that. */
+    /** One target replica is suspect until it has repaired with the other. The drain must not block that repair. */
     @Test
     void itWaitsForAReplicaThatHasToHealFirst() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
@@ -113,7 +118,10 @@ class HandOverSimTest {
         handOverWhileOneDoubtsItsCopy(script, move);
     }
 
-    /** Of the two that take it the first is apart from the other, with which it has to heal before it may take anything. */
+    /**
+     * Makes the first target replica suspect and cuts it off from the second. It must repair with the second before it
+     * can accept drained records.
+     */
     private static void handOverWhileOneDoubtsItsCopy(MoveScript script, MoveScript.Held move) {
         SimMachine doubts = move.targets().getFirst();
         SimMachine heals = move.targets().getLast();
@@ -130,8 +138,9 @@ class HandOverSimTest {
     }
 
     /**
-     * The store that leaves drove an exchange that never ended. What it asks to hand over is asked in the same words, and must not make that
-     * exchange seem to go on: the replica would have no time for the one that has to heal, for which the hand-over waits.
+     * The leaving store started a repair session that never finished. Its drain uses the same message types, and must
+     * not keep that session alive. Otherwise the peer would stay too busy to repair the suspect replica, for which the
+     * drain waits.
      */
     @Test
     void anExchangeThatBrokeOffKeepsNoReplicaBusy() {
@@ -141,19 +150,25 @@ class HandOverSimTest {
         SimMachine heals = move.targets().getLast();
         script.putThatReachesOnly(move.leaves(), move.key(), "late");
         move.leaves().boot();
-        script.await("it is back", () -> script.ring().equals(move.leaves().ring()));
-        script.cluster.world.runForMillis(UNREACHABLE_MILLIS); // until nobody exchanges because it was away
+        script.await(
+                "the node has restarted",
+                () -> script.ring().equals(move.leaves().ring()));
+        // lets the repair sessions triggered by the restart finish
+        script.cluster.world.runForMillis(UNREACHABLE_MILLIS);
         script.cluster.network.slow(move.leaves().name, heals.name, 400_000_000);
         script.exchangeNow(move.leaves(), move.partition());
-        script.await("an exchange begins", () -> script.exchanges(move.leaves(), move.partition(), heals));
-        script.cluster.world.runForMillis(500); // the other side has heard of it; the answer is on its way
+        script.await("a repair session begins", () -> script.exchanges(move.leaves(), move.partition(), heals));
+        script.cluster.world.runForMillis(500); // the peer has received the request, and its response is in flight
         script.cut(move.leaves(), script.othersThan(move.leaves()));
         script.awaitLeft(move);
 
         handOverWhileOneDoubtsItsCopy(script, move);
     }
 
-    /** Others have something newer, so that what it has differs, and cannot be read. */
+    /**
+     * The other replicas have a newer version, so the draining store's record differs from theirs. That record is
+     * unreadable.
+     */
     @Test
     void aDamagedRecordThatOthersHaveNewerKeepsNoStoreFromLeaving() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
@@ -176,7 +191,7 @@ class HandOverSimTest {
                 .containsExactly("newer");
     }
 
-    /** It is given up only when each store that may have it said that it has not. */
+    /** The record is discarded only after every store that might hold it has reported that it does not. */
     @Test
     void aDamagedRecordThatNobodyElseHasIsGivenUpWhenAllWereAsked() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);
@@ -185,7 +200,9 @@ class HandOverSimTest {
         script.putThatReachesOnly(move.leaves(), move.key(), "damaged");
         script.cut(move.leaves(), script.othersThan(move.leaves()));
         move.leaves().boot();
-        script.await("it is back", () -> script.ring().equals(move.leaves().ring()));
+        script.await(
+                "the node has restarted",
+                () -> script.ring().equals(move.leaves().ring()));
         script.damage(move.leaves(), "damaged");
         script.cluster.network.heal(move.leaves().name, move.targets().getFirst().name);
         script.awaitLeft(move);
@@ -201,8 +218,9 @@ class HandOverSimTest {
     }
 
     /**
-     * Its watermark is on the way to a slow disk when it leaves. Without other replicas to compare with it must not grow: when the
-     * store joins again, those that hold everything would take it for one that repaired without them, and empty themselves.
+     * A watermark update is pending on a slow disk when the store leaves the partition. With no replicas to compare
+     * with, the watermark must not rise further. Otherwise, when the store rejoins, the complete replicas would
+     * conclude that they had missed a repair and discard their data.
      */
     @Test
     void theWatermarkOfAStoreThatLeftStaysAsItWas() {
@@ -219,7 +237,8 @@ class HandOverSimTest {
         Map<String, Integer> joins = new TreeMap<>();
         script.watch(() -> script.cluster.machines.forEach(machine -> lookAtWatermarks(machine, left, joins)));
 
-        // When the disk is asked hangs on what all others do: stores come and go until one left in between.
+        // The timing of the update depends on the other nodes, so scale up and down until a store leaves while one is
+        // pending.
         for (int round = 0; round < 2 || (round < 30 && !anyWasUnderWay(left)); round++) {
             for (int machines : List.of(4, 3)) {
                 script.operator.want(machines, 2);
@@ -228,15 +247,18 @@ class HandOverSimTest {
         }
 
         assertThat(left.values().stream().filter(each -> each.raised > 1).map(each -> each.where))
-                .as("the watermark was raised again after the store had left; once may have been under way")
+                .as(
+                        "replicas whose watermark rose more than once after the store left (one update may have been pending)")
                 .isEmpty();
-        assertThat(anyWasUnderWay(left)).as("some was under way").isTrue();
+        assertThat(anyWasUnderWay(left))
+                .as("an update was pending when a store left")
+                .isTrue();
         assertThat(script.cluster.machines).noneMatch(machine -> machine.emptied);
         keys.forEach(
                 key -> assertThat(script.get(any, key, ConsistencyLevel.ALL)).containsExactly("kept"));
     }
 
-    /** A partition from when a store left it. */
+    /** Tracks the watermark of a partition after a store has left it. */
     private static final class Left {
         final String where;
         long watermark;
@@ -273,7 +295,7 @@ class HandOverSimTest {
         }
     }
 
-    /** While a partition moves, writes need those that join it, and those take nothing before their copy has begun. */
+    /** During a move, writes need the joining replicas, which accept no writes until their copy has begun. */
     @Test
     void noWriteWaitsForCopiesThatBeginOneAfterTheOther() {
         MoveScript script = new MoveScript(3, 3, MoveFault.NONE);
@@ -296,10 +318,12 @@ class HandOverSimTest {
         }
 
         assertThat(moving).as("writes while their partition moved").isGreaterThan(100);
-        assertThat(longest).as("milliseconds; repair looks around every 100").isLessThan(50);
+        assertThat(longest)
+                .as("longest write in milliseconds (the repair tick is 100)")
+                .isLessThan(50);
     }
 
-    /** A client tries again what the ring's change refused. */
+    /** Retries writes that a ring change refused, as a client does. */
     private static long millisUntilWritten(MoveScript script, SimMachine machine, Key key) {
         long asked = script.cluster.world.nanos();
         Outcome outcome;
@@ -310,7 +334,10 @@ class HandOverSimTest {
         return (script.cluster.world.nanos() - asked) / 1_000_000;
     }
 
-    /** The end of the suspicion takes longer than repair looks away: it must not be taken for a new suspicion. */
+    /**
+     * Clearing the suspect flag takes longer than one repair tick. The replica must not be treated as newly suspect
+     * during that time.
+     */
     @Test
     void aCopyOnASlowDiskIsCompleteOnce() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);

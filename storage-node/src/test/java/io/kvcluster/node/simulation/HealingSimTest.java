@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Members that are away for long, and disks that are lost: scripts. {@link MoveSimTest} draws them among all other faults. */
+/**
+ * Scripted scenarios with long outages and lost disks. {@link MoveSimTest} combines these faults randomly with all
+ * others.
+ */
 class HealingSimTest {
     private static final long LONG_MILLIS = 10_000;
 
@@ -33,10 +36,11 @@ class HealingSimTest {
                 .isInstanceOf(Outcome.Applied.class);
 
         script.await(
-                "the ring goes on without it", () -> script.ring().member(store).isEmpty());
+                "the member is removed from the ring",
+                () -> script.ring().member(store).isEmpty());
         away.boot();
         script.await(
-                "it knows",
+                "the node has learned of its removal",
                 () -> away.ring() != null && away.ring().member(store).isEmpty());
         script.cut(away, script.othersThan(away));
         script.operator.want(5, 3, 2, 3);
@@ -60,7 +64,7 @@ class HealingSimTest {
         SimMachine full = script.machines(script.ring().replicas(partition)).getLast();
         assertThat(script.put(holds, key, "older", ConsistencyLevel.QUORUM)).isInstanceOf(Outcome.Applied.class);
         full.fill(true);
-        script.cluster.world.runForMillis(LONG_MILLIS); // until its store has looked
+        script.cluster.world.runForMillis(LONG_MILLIS); // lets the store detect that the disk is full
         assertThat(script.put(holds, key, "newer", ConsistencyLevel.QUORUM)).isInstanceOf(Outcome.Unknown.class);
         assertThat(script.get(full, key, ConsistencyLevel.LOCAL)).containsExactly("older");
 
@@ -73,7 +77,10 @@ class HealingSimTest {
         assertThat(script.get(full, key, ConsistencyLevel.QUORUM)).containsExactly("newer");
     }
 
-    /** Nobody waits for it, so that one replica's watermark may be beyond what it gives away, and another's not yet. */
+    /**
+     * Watermarks do not wait for a replaced store, so its drained write may be below the watermark of one replica and
+     * above that of another.
+     */
     @Test
     void whatWasGivenUpTooLongAgoIsTakenByNoReplica() {
         SimPlan.Upkeep seldom = new SimPlan.Upkeep(SimPlan.Upkeep.SELDOM, 100, 3 * 3_600_000, 100);
@@ -86,7 +93,7 @@ class HealingSimTest {
         script.cut(away, script.othersThan(away));
         script.operator.reaches(away, false);
         script.await(
-                "the ring goes on without it",
+                "the member is removed from the ring",
                 () -> script.ring().member(store).isEmpty() && script.everybodyElseUses(script.ring(), away));
         script.operator.hold(true);
         long written = away.clock.wallMillis();
@@ -100,7 +107,7 @@ class HealingSimTest {
                 "a watermark rises",
                 () -> replicas.stream().anyMatch(machine -> script.repairedUpToMillis(machine, partition) > written));
         assertThat(replicas)
-                .as("somebody has not heard of it")
+                .as("a replica has not received the new watermark")
                 .anyMatch(machine -> script.repairedUpToMillis(machine, partition) < written);
 
         script.heal();
@@ -129,10 +136,10 @@ class HealingSimTest {
         SimMachine away = script.cluster.machines.getFirst();
         String store = storeOf(away);
         away.goAway();
-        script.await("it is given up", () -> state(script, store) == MemberState.REPLACED);
+        script.await("the member is marked as replaced", () -> state(script, store) == MemberState.REPLACED);
         away.comeBack();
 
-        script.await("it is a member as before", () -> state(script, store) == MemberState.NORMAL);
+        script.await("the replacement is cancelled", () -> state(script, store) == MemberState.NORMAL);
         script.awaitSettled();
         assertThat(script.ring().members())
                 .extracting(Member::getState)
@@ -144,7 +151,10 @@ class HealingSimTest {
         return script.ring().member(store).map(Member::getState).orElse(MemberState.UNRECOGNIZED);
     }
 
-    /** It may still answer somebody under an older ring: where a quorum needs all replicas, only its disk's end is proof that it does not. */
+    /**
+     * An unreachable member may still serve requests under an older ring. If a quorum needs all replicas, only the loss
+     * of its disk proves that it does not.
+     */
     @Test
     void whereAQuorumNeedsAllNobodyIsReplacedWhoIsOnlySilent() {
         MoveScript script = new MoveScript(5, 3, 1, 3, MoveFault.NONE);
@@ -152,7 +162,7 @@ class HealingSimTest {
         SimMachine away = script.cluster.machines.getFirst();
         String store = storeOf(away);
         away.goAway();
-        script.await("it is given up", () -> state(script, store) == MemberState.REPLACED);
+        script.await("the member is marked as replaced", () -> state(script, store) == MemberState.REPLACED);
         script.cluster.world.runForMillis(LONG_MILLIS);
         assertThat(script.ring().partitionsOf(store)).isNotEmpty();
 
@@ -162,7 +172,10 @@ class HealingSimTest {
         assertThat(script.ring().member(store)).isEmpty();
     }
 
-    /** A bad storage class gives every pod a new store at once: there is nobody to copy from, and a human has to look. */
+    /**
+     * A faulty storage class gives every pod a new store simultaneously. No replica remains to copy from, so an
+     * administrator must intervene.
+     */
     @Test
     void nobodyIsGivenUpWhenEveryDiskIsNew() {
         MoveScript script = new MoveScript(4, 3, 2, 2, MoveFault.NONE);
@@ -175,7 +188,7 @@ class HealingSimTest {
         assertThat(script.ring().epoch()).isEqualTo(epoch);
     }
 
-    /** Nor when all were off for long. */
+    /** A long outage of half the members triggers no replacement either. */
     @Test
     void nobodyIsGivenUpWhenMostAreSilent() {
         MoveScript script = new MoveScript(4, 3, 2, 2, MoveFault.NONE);
@@ -190,7 +203,9 @@ class HealingSimTest {
         script.awaitSettled();
     }
 
-    /** The copies on its way to it are lost with the disk: what it had promised for them must not count. */
+    /**
+     * The data being copied to the second store is lost with its disk, so that store's progress reports must not count.
+     */
     @Test
     void aDiskThatIsLostTwiceIsReplacedTwice() {
         MoveScript script = new MoveScript(4, 3, 2, 2, MoveFault.NONE);
@@ -207,7 +222,7 @@ class HealingSimTest {
         machine.boot();
 
         script.await(
-                "its third store is in the place of the first",
+                "the third store has replaced the first",
                 () -> machine.core() != null && state(script, storeOf(machine)) == MemberState.NORMAL);
         script.awaitSettled();
         assertThat(script.ring().member(first)).isEmpty();

@@ -12,7 +12,7 @@ import io.kvcluster.node.storage.StoreListener;
 import io.kvcluster.raft.Term;
 import org.jspecify.annotations.Nullable;
 
-/** What a node tells telemetry, heard by the simulation: lines of the story, marks, and what must never be told. */
+/** Receives a node's telemetry events and turns them into trace lines, marks and violations. */
 final class Hears implements StoreListener, OperationEvents, ReplicaEvents, RepairEvents, GroupEvents {
     private final SimCluster cluster;
     private final SimMachine machine;
@@ -35,7 +35,7 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
         cluster.trace.say(machine.name, () -> "has " + records + " record(s) durable");
     }
 
-    // --- groups
+    // --- Raft groups
 
     @Override
     public void leaderChanged(int partition, @Nullable String leader, Term term) {
@@ -170,7 +170,8 @@ final class Hears implements StoreListener, OperationEvents, ReplicaEvents, Repa
         long lost = cluster.machines.stream()
                 .filter(other -> other.lostData || other.failed)
                 .count();
-        // a store that joins asks as many as a read does: all, where a ring says so, and then each that is lost counts
+        // A joining store copies from a read quorum. That may be all replicas, in which case one lost disk justifies
+        // the report.
         if (lost < (machine.copies ? 1 : 2)) {
             cluster.bug(machine.name + " reports possible loss although the disks of all others were sound");
         }

@@ -3,8 +3,12 @@ package io.kvcluster.node.simulation;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges what clients saw of one key. */
+/** Validates the client history of one key. */
 interface KeyCheck {
-    /** @param operations of the key, in the order of their invocation. Returns the first thing that must not be */
+    /**
+     * Returns the first violation, if any.
+     *
+     * @param operations the operations on the key, in invocation order
+     */
     Optional<String> violation(List<SimOperation> operations);
 }

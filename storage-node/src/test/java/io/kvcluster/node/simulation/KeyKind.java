@@ -4,23 +4,26 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a key is used, and so what is promised for it. The name of the key says its kind. */
+/**
+ * Determines which operations clients run on a key, and therefore which guarantees are checked. The key's prefix
+ * identifies its kind.
+ */
 enum KeyKind {
     /** Quorum and all: a linearizable register. */
     REGISTER("reg"),
-    /** As a register, and some values expire. */
+    /** A register in which some values expire. */
     EXPIRING("ttl"),
-    /** Eventual, quorum, all, and the ring's default, which is one of the first two. */
+    /** Eventual, quorum, all, and the ring's default level, which is eventual or quorum. */
     EVENTUAL("ev"),
     /** Every level. */
     ANY("any"),
     /** Eventual to all, under policy Siblings, with contexts. */
     SIBLINGS("sib"),
-    /** Strong, with compare-and-set, quorum and all: one linearizable register whoever decides on it. */
+    /** Strong, compare-and-set, quorum and all: one linearizable register, whether or not the key is Raft-owned. */
     STRONG("str"),
     /** As {@link #STRONG}, but every write is at strong, so the Raft log holds it whatever the durability is. */
     RAFT("raft"),
-    /** Eventual to all, under a resolver that gives the union: nothing is ever taken away. */
+    /** Eventual to all, with a resolver that returns the union: a grow-only set. */
     SET("set");
 
     private final String prefix;
@@ -43,7 +46,7 @@ enum KeyKind {
         return (policy == Policy.CUSTOM ? SET : REGISTER).prefix + "-probe-" + number;
     }
 
-    /** One of many keys that groups take over. */
+    /** Returns one of a series of keys that Raft groups promote. */
     static String strong(Policy policy, int number) {
         return (policy == Policy.RECOVERY && number % 2 == 0 ? RAFT : STRONG).prefix + "-at-" + number;
     }
@@ -52,7 +55,7 @@ enum KeyKind {
         return this == STRONG || this == RAFT;
     }
 
-    /** In the order in which a plan takes them, from some place on. */
+    /** Returns the candidate keys. A run uses a consecutive range of them, starting at a random position. */
     static List<String> keysUnder(Policy policy) {
         return switch (policy) {
             case LAST_WRITER_WINS -> List.of("reg-0", "any-0", "ev-0", "ttl-0", "reg-1", "any-1", "reg-2");
@@ -65,9 +68,9 @@ enum KeyKind {
     }
 
     /**
-     * Null for the default of the ring.
+     * Picks a level; null means the ring's default.
      *
-     * @param dice 0..9
+     * @param dice a random number from 0 to 9
      */
     @Nullable ConsistencyLevel level(int dice) {
         return switch (this) {

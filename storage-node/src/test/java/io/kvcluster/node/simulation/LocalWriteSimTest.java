@@ -6,7 +6,10 @@ import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import org.junit.jupiter.api.Test;
 
-/** What level local acknowledged is on one disk, and no move may lose it: the store that drops it gives it away before. */
+/**
+ * A write acknowledged at level local may exist on only one disk. No move may lose it, so a store drains a replica
+ * before dropping it.
+ */
 class LocalWriteSimTest {
     @Test
     void atAStoreThatLeavesItIsThereAfterTheMove() {
@@ -25,7 +28,7 @@ class LocalWriteSimTest {
                 .containsExactly("mine");
     }
 
-    /** From the moment when reads ask it a store that joins takes local writes; then the move turns back. */
+    /** A joining store accepts local writes from the moment it serves reads. The move is then rolled back. */
     @Test
     void atAStoreThatJoinsItIsThereAfterTheMoveTurnedBack() {
         MoveScript script = new MoveScript(3, 2, MoveFault.NONE);

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The ground truth of a run: which machines lost data, and which acknowledged writes may therefore be gone. It asks no node. */
+/**
+ * The ground truth of a run: which machines lost data, and which acknowledged writes may therefore be gone. It does not
+ * rely on the nodes' reports.
+ */
 final class Losses {
     private final SimCluster cluster;
     private final RecoveryPlan plan;
@@ -64,7 +67,7 @@ final class Losses {
                 : lost.size() >= plan.commitQuorum();
     }
 
-    /** Of writes at level quorum that no Raft group decided. */
+    /** Whether leaderless writes at level quorum may be lost. */
     boolean mayLoseQuorumWrites(int partition) {
         return among(destroyed, partition).size() + among(unpowered, partition).size() >= ring.majority(partition);
     }

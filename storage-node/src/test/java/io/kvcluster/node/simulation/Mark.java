@@ -3,9 +3,12 @@ package io.kvcluster.node.simulation;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What some seed must reach, or the simulation shows less than it seems to. One name for each interesting branch. */
+/**
+ * Coverage markers, one for each important branch. Some seed must reach each mark; otherwise the simulation does not
+ * test that branch.
+ */
 enum Mark {
-    // groups
+    // Raft groups
     REFUSED_VERSION_MISMATCH,
     REFUSED_WITHOUT_LEADER,
     KEY_TAKEN_OVER,
@@ -13,7 +16,7 @@ enum Mark {
     SERVED_BY_LEADER,
     WEAKER_LEVEL_SERVED_BY_LEADER,
     RECORDS_INSTEAD_OF_ENTRIES,
-    // a single leader
+    // single-leader mode
     LED_BY_ONE,
     LEADERLESS_AGAIN,
     REFUSED_BY_FOLLOWER,
@@ -152,7 +155,7 @@ enum Mark {
 
     private static final Set<Mark> RECOVERY = EnumSet.range(POWER_LOST_ON_MINORITY, RECOVERED_WITH_FACTOR_FIVE);
 
-    /** Those that some of thousands of seeds reach, but not some of the few that every build runs. */
+    /** Marks that take thousands of seeds to reach. The few seeds that run in every build may miss them. */
     private static final Set<Mark> RARE = EnumSet.of(
             REPLICA_CANNOT_SAY,
             REFUSED_TOO_MANY_SIBLINGS,
@@ -167,7 +170,7 @@ enum Mark {
             ANOTHER_DISK_LOST_AFTER_HEALING,
             BRAKE_ONE_AT_A_TIME);
 
-    /** What runs without moves may reach. */
+    /** Returns the marks for runs without moves. */
     static Set<Mark> still() {
         Set<Mark> still = EnumSet.complementOf(EnumSet.copyOf(MOVES));
         still.removeAll(GROUPS);
@@ -176,22 +179,22 @@ enum Mark {
         return still;
     }
 
-    /** What runs with Raft groups must reach beside it. */
+    /** Returns the additional marks for runs with Raft groups. */
     static Set<Mark> groups() {
         return EnumSet.copyOf(GROUPS);
     }
 
-    /** What runs that change the mode must reach beside it. */
+    /** Returns the additional marks for runs that switch between leaderless and single-leader mode. */
     static Set<Mark> modes() {
         return EnumSet.copyOf(MODES);
     }
 
-    /** What runs with moves must reach beside it. */
+    /** Returns the additional marks for runs with moves. */
     static Set<Mark> moves() {
         return EnumSet.copyOf(MOVES);
     }
 
-    /** What runs with a disaster must reach. */
+    /** Returns the marks for runs with a disaster. */
     static Set<Mark> recovery() {
         return EnumSet.copyOf(RECOVERY);
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A member of an earlier release takes part in quorums, and knows neither fences nor the keys of groups. */
+/** A member that runs a release without Raft takes part in quorums, but is unaware of fences and Raft-owned keys. */
 class MembersWithoutGroupsTest {
     @Test
     void theyAreRefusedOnceAGroupBegan() {
@@ -20,7 +20,7 @@ class MembersWithoutGroupsTest {
         assertThat(script.put(script.cluster.machines.getFirst(), Key.of("seat"), "ada", ConsistencyLevel.STRONG))
                 .isInstanceOf(Outcome.Applied.class);
         script.await(
-                "each member to say that it speaks with none that has no groups",
+                "every member requires Raft support from its peers",
                 () -> script.cluster.machines.stream().allMatch(MembersWithoutGroupsTest::isRefusedByItsPeers));
     }
 
@@ -43,7 +43,7 @@ class MembersWithoutGroupsTest {
                 .containsExactly("ada");
     }
 
-    /** It would be, if it had no groups. */
+    /** Whether the machine requires the Raft protocol version from all of its peers. */
     private static boolean isRefusedByItsPeers(SimMachine machine) {
         PeerNetwork peers = Objects.requireNonNull(machine.core()).peers();
         return peers.reports().stream()

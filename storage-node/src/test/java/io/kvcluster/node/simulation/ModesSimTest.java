@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A single leader takes all writes, or none any more, and in other numbers of copies, while clients go on and everything fails that may fail. */
+/** Switches between leaderless and single-leader mode and changes the write quorum, under load and with all faults. */
 class ModesSimTest {
     private static final int SEEDS = 60;
-    /** Within so many seeds each rule that is taken away must show. */
+    /** Each planted fault must be detected within this many seeds. */
     private static final long SEEDS_OF_A_FAULT = 300;
 
     @Test
@@ -25,7 +25,7 @@ class ModesSimTest {
     @CsvSource({"END_WRITE_BOTH_EARLY, 23", "COUNT_A_JOINING_STORE, 2", "LEAVE_A_GROUP_BEHIND, 36"})
     void aRuleThatIsTakenAwayIsMissed(MoveFault fault, long known) {
         assertThat(SimRuns.showsFault(SEEDS_OF_A_FAULT, seed -> fault.runUnder(Policy.MODES, seed), known))
-                .as("one of " + SEEDS_OF_A_FAULT + " seeds shows that " + fault + " breaks a promise")
+                .as("one of " + SEEDS_OF_A_FAULT + " seeds detects that " + fault + " violates a guarantee")
                 .isTrue();
     }
 }

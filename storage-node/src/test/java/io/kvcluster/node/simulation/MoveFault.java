@@ -17,10 +17,13 @@ import io.kvcluster.ring.change.StoreReport;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The rules of a move, each with one taken away: a simulation that does not notice proves nothing. */
+/** Planted faults that each disable one safety rule of moves. The tests must detect each of them. */
 enum MoveFault {
     NONE,
-    /** The old set is left as soon as the copies are proven: no ring in which the new one is read and both are written. */
+    /**
+     * Drops the source replicas as soon as the copies are proven. This skips the phase that reads the target replicas
+     * and writes both sets.
+     */
     END_WRITE_BOTH_EARLY {
         @Override
         Ring published(Ring before, Ring after) {
@@ -49,7 +52,7 @@ enum MoveFault {
             return ((RingCheck.Valid) made).ring();
         }
     },
-    /** Whoever is to get a partition is taken to have it, by the operator and by itself. */
+    /** The operator and the joining store both treat the store's copy as complete from the start. */
     COUNT_A_JOINING_STORE {
         @Override
         StoreReport falsified(Ring ring, StoreReport report) {
@@ -93,16 +96,16 @@ enum MoveFault {
     WRITE_BACK_TO_ONE_SET(PlantedFault.WRITE_BACK_TO_SOURCE_ONLY),
     WRITE_TO_ONE_SET(PlantedFault.WRITE_TO_ONE_TARGET),
     ACCEPT_A_STALE_EPOCH(PlantedFault.ACCEPT_STALE_EPOCH),
-    /** A pod of that name said once that it owns nothing. */
+    /** Treats a member as drained if a pod with its name ever reported that it owned no partitions. */
     DRAIN_BY_NAME {
         @Override
         boolean takesForDrained(boolean heard, boolean nameOwnedNothing) {
             return nameOwnedNothing;
         }
     },
-    /** Stamps follow the wall clock of their own node, whatever the others' clocks show. */
+    /** HLC timestamps follow the node's own wall clock, ignoring the other members' clocks. */
     STAMP_BY_THE_OWN_CLOCK(PlantedFault.USE_UNCORRECTED_CLOCK),
-    /** Old replicas go before their group has carried its entries over. */
+    /** Drops the source replicas before the Raft group has replicated its entries to the target replicas. */
     LEAVE_A_GROUP_BEHIND {
         @Override
         StoreReport falsified(Ring ring, StoreReport report) {
@@ -145,12 +148,12 @@ enum MoveFault {
         return false;
     }
 
-    /** Those that change nothing without Raft groups. */
+    /** Returns the faults that have an effect only with Raft groups. */
     static List<MoveFault> ofGroups() {
         return List.of(LEAVE_A_GROUP_BEHIND, FENCE_THE_OLD_SET_ONLY, COPY_NOTHING_THAT_IS_FENCED);
     }
 
-    /** Those that break a promise when a cluster gets a single leader, or has it no more. */
+    /** Returns the faults that violate a guarantee when a cluster enters or leaves single-leader mode. */
     static List<MoveFault> ofModes() {
         return List.of(LEAVE_A_GROUP_BEHIND, COUNT_A_JOINING_STORE, END_WRITE_BOTH_EARLY);
     }

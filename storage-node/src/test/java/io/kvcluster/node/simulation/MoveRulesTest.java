@@ -13,13 +13,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Rules of a move whose absence takes a moment that chance does not give: scripts in which it breaks a promise, and the rule keeps it. */
+/**
+ * Tests safety rules of moves that matter only in timings that random schedules miss. Each script violates a guarantee
+ * without its rule and passes with it.
+ */
 class MoveRulesTest {
     private static final long A_WHILE_MILLIS = 3_000;
 
-    // --- both sets are written until nobody reads the old one
+    // --- both replica sets are written until no node reads the source set
 
-    /** @param read where the old replicas are still read, after the write ended */
+    /** @param read the values read after the write, on a node that still reads the source replicas */
     private record Split(MoveScript script, SimMachine writer, Key key, Outcome written, List<String> read) {}
 
     @Test
@@ -45,8 +48,8 @@ class MoveRulesTest {
     }
 
     /**
-     * Two of the three old replicas, the leaving one among them, hear neither the operator nor the others from then on when every copy
-     * is complete; the third and the new one are a majority of the new set.
+     * Once every copy is complete, cuts two of the three source replicas, including the leaving one, off from the
+     * operator and the other nodes. The third replica and the joining one form a majority of the target set.
      */
     private static Split splitBetweenOldAndNew(MoveFault fault) {
         MoveScript script = new MoveScript(4, 3, fault);
@@ -72,7 +75,7 @@ class MoveRulesTest {
         return new Split(script, writer, move.key(), written, read);
     }
 
-    // --- a joining store counts when its copy is proven
+    // --- a joining store counts only after its copy is proven
 
     @Test
     void aStoreThatCouldNotCopyIsNotRead() {
@@ -85,7 +88,9 @@ class MoveRulesTest {
                 .isEmpty();
     }
 
-    /** It hears the operator and no other store; if its partition has not moved after a while, it hears them again. */
+    /**
+     * The joining store can reach only the operator. If its partition has not moved after a while, the network heals.
+     */
     private static List<String> readOfAStoreThatCouldNotCopy(MoveFault fault) {
         MoveScript script = new MoveScript(3, 2, fault);
         SimMachine any = script.cluster.machines.getFirst();
@@ -110,7 +115,7 @@ class MoveRulesTest {
         return script.get(joins, keys.get(partition), ConsistencyLevel.EVENTUAL);
     }
 
-    // --- a member goes when it proved itself that it holds nothing
+    // --- a member is removed only after it has proved that it is drained
 
     @Test
     void whatOnlyALeavingMemberHoldsIsGivenAwayBeforeItGoes() {
@@ -123,7 +128,7 @@ class MoveRulesTest {
         assertThat(readAfterTheLeavingMemberWent(fault)).isEmpty();
     }
 
-    /** The member owned nothing once, under its name, and is not heard for a while as it begins to leave. */
+    /** The member once reported that it owned no partitions, and is unreachable for a while as it begins to leave. */
     private static List<String> readAfterTheLeavingMemberWent(MoveFault fault) {
         MoveScript script = new MoveScript(4, 2, fault);
         SimMachine leaves = script.cluster.machines.getLast();
@@ -135,7 +140,7 @@ class MoveRulesTest {
                 .isInstanceOf(Outcome.Applied.class);
         script.cut(leaves, script.othersThan(leaves));
         leaves.boot();
-        script.await("it is back", () -> script.ring().equals(leaves.ring()));
+        script.await("the node has restarted", () -> script.ring().equals(leaves.ring()));
 
         script.operator.want(3, 2);
         script.await(
@@ -145,7 +150,7 @@ class MoveRulesTest {
         script.cluster.world.runForMillis(A_WHILE_MILLIS);
         script.heal();
         script.operator.reaches(leaves, true);
-        script.await("it went", () -> leaves.gone);
+        script.await("the machine is removed", () -> leaves.gone);
         if (fault == MoveFault.NONE) {
             script.awaitSettled();
         }

@@ -26,7 +26,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Whole nodes and the machine of rings, without chance but that of the network: for what must be seen at one moment of a move. */
+/**
+ * A scripted cluster of complete nodes with the real ring state machine. It injects no random faults, so tests can act
+ * at an exact point of a move.
+ */
 final class MoveScript {
     private static final long MILLIS = 1_000_000;
     private static final long PATIENCE_MILLIS = 60_000;
@@ -35,7 +38,10 @@ final class MoveScript {
     final MovingOperator operator;
     private Runnable watch = () -> {};
 
-    /** All machines have a ring in which each partition has so many replicas, and a write at eventual needs all of them. */
+    /**
+     * Starts a cluster with the given replication factor, in which a write at eventual needs all replicas. Returns when
+     * every machine has the ring.
+     */
     MoveScript(int machines, int replicas, MoveFault fault) {
         this(machines, replicas, 1, replicas, fault);
     }
@@ -74,7 +80,7 @@ final class MoveScript {
         await("the first ring is in use", () -> operator.settled() && everybodyUses(ring()));
     }
 
-    /** The operator's. */
+    /** Returns the operator's current ring. */
     Ring ring() {
         return Objects.requireNonNull(operator.ring());
     }
@@ -88,21 +94,24 @@ final class MoveScript {
         return othersThan(but).stream().allMatch(machine -> machine.gone || ring.equals(machine.ring()));
     }
 
-    /** The next partition that begins to move, with the operator held from then on, and the ring in use everywhere. */
+    /**
+     * Waits for the next move to begin, pauses the operator and waits until every node has the ring. Returns the moving
+     * partition.
+     */
     int heldInCopy() {
         await("a partition moves", () -> moving().isPresent());
         operator.hold(true);
-        await("everybody knows", () -> everybodyUses(ring()));
+        await("every node has the ring", () -> everybodyUses(ring()));
         return moving().orElseThrow();
     }
 
     /**
-     * A partition whose move is held while it is copied.
+     * A move that is paused in its copy phase.
      *
-     * @param old its replicas
-     * @param targets its replicas after the move
-     * @param leaves the first of the old that is no target
-     * @param key one of the partition
+     * @param old the source replicas
+     * @param targets the target replicas
+     * @param leaves the first source replica that is not a target
+     * @param key a key of the partition
      */
     record Held(int partition, List<SimMachine> old, List<SimMachine> targets, SimMachine leaves, Key key) {
         SimMachine joins() {
@@ -114,7 +123,7 @@ final class MoveScript {
         }
     }
 
-    /** As {@link #heldInCopy}. */
+    /** Like {@link #heldInCopy}, but returns the details of the move. */
     Held held() {
         int partition = heldInCopy();
         List<SimMachine> old = machines(ring().replicas(partition));
@@ -122,14 +131,14 @@ final class MoveScript {
         return new Held(partition, old, targets, in(old, targets), keyOf(partition));
     }
 
-    /** The same, with every copy complete. */
+    /** Pauses the next move and waits until every target replica has a complete copy. */
     Held heldWithAllCopied() {
         Held held = held();
         held.targets().forEach(machine -> awaitCopied(machine, held.partition()));
         return held;
     }
 
-    /** The operator goes on, and the store is told that it left the partition. */
+    /** Resumes the operator and waits until the leaving store has the ring in which the move is complete. */
     void awaitLeft(Held move) {
         operator.hold(false);
         await(
@@ -138,15 +147,21 @@ final class MoveScript {
                         && ring().equals(move.leaves().ring()));
     }
 
-    /** Lets the operator go on until reads ask those that the partition moves to, and everybody knows. */
+    /**
+     * Resumes the operator until reads use the target replicas, pauses it again and waits until every node has the
+     * ring.
+     */
     void heldInReadNew(int partition) {
         operator.hold(false);
-        await("reads ask the new replicas", () -> ring().move(partition).getPhase() == MovePhase.READ_NEW);
+        await("reads use the target replicas", () -> ring().move(partition).getPhase() == MovePhase.READ_NEW);
         operator.hold(true);
-        await("everybody knows", () -> everybodyUses(ring()));
+        await("every node has the ring", () -> everybodyUses(ring()));
     }
 
-    /** The next partition that begins to move, with the operator held from then on, and nobody but it knows. */
+    /**
+     * Waits for the next move to begin and pauses the operator without publishing the ring. Returns the moving
+     * partition.
+     */
     int madeAndNotTold() {
         operator.silent(true);
         await("a partition moves", () -> moving().isPresent());
@@ -163,7 +178,7 @@ final class MoveScript {
                 .findFirst();
     }
 
-    /** The machine of one of two groups that is not in the other. */
+    /** Returns the first machine of the first list that is not in the second. */
     static SimMachine in(List<SimMachine> one, List<SimMachine> notInOther) {
         return one.stream()
                 .filter(machine -> !notInOther.contains(machine))
@@ -171,12 +186,15 @@ final class MoveScript {
                 .orElseThrow();
     }
 
-    /** A write reaches its coordinator alone, which ends before it hears of the others; nobody knows that they lack it. */
+    /**
+     * Stores a write on its coordinator only, then kills the coordinator before any peer responds, so that no hint is
+     * stored.
+     */
     void putThatReachesOnly(SimMachine coordinator, Key key, String value) {
         putThatReachesOnly(coordinator, key, value, ConsistencyLevel.QUORUM);
     }
 
-    /** @return what the client was told until the coordinator ended; null for nothing */
+    /** @return the outcome that the client received before the coordinator was killed, or null if there was none */
     @Nullable Outcome putThatReachesOnly(SimMachine coordinator, Key key, String value, ConsistencyLevel level) {
         List<SimMachine> others = othersThan(coordinator);
         others.forEach(other -> cluster.network.slow(coordinator.name, other.name, 100 * MILLIS));
@@ -193,7 +211,7 @@ final class MoveScript {
         return cluster.machines.stream().filter(other -> other != machine).toList();
     }
 
-    /** Nothing of the one comes to the others, and nothing of theirs to it. */
+    /** Blocks traffic in both directions between the machine and the others. */
     void cut(SimMachine one, List<SimMachine> others) {
         others.forEach(other -> cluster.network.partition(one.name, other.name));
     }
@@ -207,7 +225,10 @@ final class MoveScript {
         }
     }
 
-    /** As a store does that was away while deletes were collected: it doubts the partition, and copies it anew. */
+    /**
+     * Discards the replica's data and marks it suspect, as a store does that was absent while tombstones were
+     * collected.
+     */
     void empty(SimMachine machine, int partition) {
         RepairableReplica side =
                 Objects.requireNonNull(machine.core()).replicas().get(partition).repair();
@@ -216,21 +237,21 @@ final class MoveScript {
         await(machine.name + " is emptied", () -> done[0]);
     }
 
-    /** As one finds at its start that the log is damaged: what it holds of the partition may not be all. */
+    /** Marks the replica suspect, as a store does that finds log damage at startup. */
     void doubt(SimMachine machine, int partition) {
         NodeCore core = Objects.requireNonNull(machine.core());
         Loop loop = core.replicas().get(partition).repair().loop();
         boolean[] done = new boolean[1];
         loop.post(() -> core.store().markSuspect(partition, loop, () -> done[0] = true));
-        await(machine.name + " doubts its copy", () -> done[0]);
+        await(machine.name + " has marked its replica suspect", () -> done[0]);
     }
 
-    /** It drives one with each other replica. */
+    /** Triggers repair sessions between the machine and each other replica of the partition. */
     void exchangeNow(SimMachine machine, int partition) {
         Objects.requireNonNull(machine.core()).repair().repairNow(p -> p == partition, false);
     }
 
-    /** The one drives an exchange of the partition with the other, as it last reported. */
+    /** Whether the first machine's latest report lists a repair session of the partition with the other machine. */
     boolean exchanges(SimMachine one, int partition, SimMachine other) {
         String with = Objects.requireNonNull(other.core()).store().identity().storeIdText();
         return Objects.requireNonNull(one.core()).repair().report().running().stream()
@@ -242,7 +263,7 @@ final class MoveScript {
         return Hlc.millis(Objects.requireNonNull(machine.core()).store().repairedUpTo(partition));
     }
 
-    /** The bytes of the value go bad on the machine's disk, wherever in its log they are. */
+    /** Corrupts every occurrence of the value in the machine's log. */
     void damage(SimMachine machine, String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         int found = 0;
@@ -266,10 +287,10 @@ final class MoveScript {
                         .anyMatch(copy -> copy.getPartition() == partition && copy.getComplete()));
     }
 
-    /** Nothing moves, nobody doubts what it holds, and nobody has anything to give up. */
+    /** Waits until no partition is moving and no replica is suspect or draining. */
     void awaitSettled() {
         await(
-                "all is where the ring says",
+                "the cluster has settled",
                 () -> operator.settled()
                         && everybodyUses(ring())
                         && cluster.machines.stream()
@@ -280,19 +301,19 @@ final class MoveScript {
                                         && core.repair().report().drainingReplicas() == 0));
     }
 
-    /** The machines of some of whom a ring names. */
+    /** Returns the machines of the given members. */
     List<SimMachine> machines(List<Member> members) {
         return members.stream().map(member -> cluster.machine(member.getName())).toList();
     }
 
-    /** A group has none before somebody writes at strong. */
+    /** Writes enough keys at strong to start every Raft group. A group has no leader before its first such write. */
     void electLeaders() {
         for (int i = 0; i < 10 * SimCluster.PARTITIONS; i++) {
             put(cluster.machines.getFirst(), Key.of("elects-" + i), "a leader", ConsistencyLevel.STRONG);
         }
     }
 
-    /** Waits until the partition's group has one. */
+    /** Waits until the partition's Raft group has a leader, and returns it. */
     SimMachine leader(int partition) {
         await("the group has a leader", () -> cluster.machines.stream().anyMatch(each -> each.leads(partition)));
         return cluster.machines.stream()
@@ -310,12 +331,16 @@ final class MoveScript {
                 .orElseThrow();
     }
 
-    /** Waits for nothing. */
+    /** Submits a write at eventual and ignores its outcome. */
     void send(SimMachine machine, Key key, String value) {
         machine.submit(putOf(machine, key, value, ConsistencyLevel.EVENTUAL, 1_000), _ -> {});
     }
 
-    /** Waits for nothing. @return holds the outcome when there is one */
+    /**
+     * Submits a write without waiting for it.
+     *
+     * @return a reference that is set when the write completes
+     */
     AtomicReference<Outcome> begin(SimMachine machine, Key key, String value, ConsistencyLevel level) {
         AtomicReference<Outcome> told = new AtomicReference<>();
         machine.submit(putOf(machine, key, value, level, 30_000), told::set);
@@ -354,7 +379,7 @@ final class MoveScript {
                 RequestContexts.of(level, machine.clock.nanos() + budgetMillis * MILLIS));
     }
 
-    /** The values found; tried again while it is refused. */
+    /** Reads the key's values, retrying until a read succeeds. */
     List<String> get(SimMachine machine, Key key, ConsistencyLevel level) {
         for (int tries = 0; tries < 100; tries++) {
             Outcome outcome = read(machine, key, level);
@@ -368,7 +393,7 @@ final class MoveScript {
         throw new AssertionError("no read of " + key + " at " + machine.name + " is answered");
     }
 
-    /** Tried once, for a second. */
+    /** Reads once, with a deadline of one second. */
     Outcome read(SimMachine machine, Key key, ConsistencyLevel level) {
         return outcome(
                 machine, new Command.Get(key, RequestContexts.of(level, machine.clock.nanos() + 1_000 * MILLIS)));
@@ -382,7 +407,7 @@ final class MoveScript {
         return heard[0];
     }
 
-    /** Until the machine's store durably has a record of the key, or has none any more. */
+    /** Waits until the machine's store has a durable record of the key or, if {@code expected} is false, has none. */
     void awaitHeld(SimMachine machine, Key key, boolean expected) {
         int partition = ring().partitionOf(key.bytes());
         boolean[] asExpected = new boolean[1];
@@ -394,12 +419,12 @@ final class MoveScript {
         });
     }
 
-    /** Looks from now on, each virtual millisecond that something is waited for. */
+    /** Sets a callback that runs every virtual millisecond during {@link #await}. */
     void watch(Runnable look) {
         watch = look;
     }
 
-    /** Looks each virtual millisecond. */
+    /** Advances virtual time until the condition holds, checking it every millisecond. */
     void await(String what, BooleanSupplier condition) {
         for (long millis = 0; !condition.getAsBoolean(); millis++) {
             if (millis > PATIENCE_MILLIS || cluster.broken().isPresent()) {

@@ -6,10 +6,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Members come, go and lose their disks while clients work: every promise is kept, every move ends, and each rule is missed. */
+/**
+ * Members join, leave and lose their disks under load. Every guarantee must hold, every move must finish, and every
+ * planted fault must be detected.
+ */
 class MoveSimTest {
     private static final long SEEDS = 60;
-    /** Within so many seeds each rule that is taken away must show. */
+    /** Each planted fault must be detected within this many seeds. */
     private static final long SEEDS_OF_A_FAULT = 200;
 
     @Test
@@ -25,10 +28,15 @@ class MoveSimTest {
         assertThat(runs.unreached().stream().filter(mark -> !mark.isRare()))
                 .as(runs.summary())
                 .isEmpty();
-        assertThat(runs.epochs()).as("a run that moves little proves little").isGreaterThan(SEEDS * 20);
+        assertThat(runs.epochs())
+                .as("ring epochs (too few would make the test vacuous)")
+                .isGreaterThan(SEEDS * 20);
     }
 
-    /** The others take a moment that chance seldom gives, or weeks: {@link BothSetsTest}, {@link MoveRulesTest}, {@link DriftingClocksTest}; or groups: {@link GroupsSimTest}. */
+    /**
+     * The excluded faults need a rare timing ({@link BothSetsTest}, {@link MoveRulesTest}), weeks of clock drift
+     * ({@link DriftingClocksTest}) or Raft groups ({@link GroupMoveFaultsTest}, {@link FencedCopyTest}).
+     */
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
@@ -45,7 +53,7 @@ class MoveSimTest {
     void aRuleThatIsTakenAwayIsMissed(MoveFault fault) {
         assertThat(fault.planted.apply(
                         () -> SimRuns.showsFault(SEEDS_OF_A_FAULT, seed -> MovingSimulation.run(seed, fault, false))))
-                .as("one of " + SEEDS_OF_A_FAULT + " seeds shows that " + fault + " breaks a promise")
+                .as("one of " + SEEDS_OF_A_FAULT + " seeds detects that " + fault + " violates a guarantee")
                 .isTrue();
     }
 

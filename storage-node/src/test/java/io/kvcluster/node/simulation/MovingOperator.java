@@ -32,9 +32,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the machine that ships, on what the stores tell, towards a wish that changes: more machines, fewer, another replication factor,
- * other quorums, a disk that was lost. Forgets all but the ring, the wish and the proofs; now and then it dies before it wrote, hears
- * nobody, or shows an older ring late.
+ * A simulated operator that runs the production ring state machine on the stores' reports. The desired state changes
+ * randomly: member count, replication factor, quorums and replacement of lost disks.
+ *
+ * <p>The operator's state is the ring, the desired state and the stores' last reports and proofs. It sometimes crashes
+ * before writing a ring, misses reports or delivers an old ring late.
  */
 final class MovingOperator {
     private static final long MILLIS = 1_000_000;
@@ -65,7 +67,7 @@ final class MovingOperator {
     private int write = 2;
     private boolean singleLeader;
 
-    /** @param lingers it comes rarely, and changes the replication factor more than members */
+    /** @param lingers whether to reconcile rarely and to change the replication factor more often than the members */
     MovingOperator(SimCluster cluster, MoveFault fault, boolean lingers) {
         this.cluster = cluster;
         this.fault = fault;
@@ -79,18 +81,20 @@ final class MovingOperator {
         reconcile();
     }
 
-    /** The wish stays as it is, and everybody is heard. */
+    /** Stops the random changes of the desired state and makes every machine reachable. */
     void settle() {
         changing = false;
         unreachable.clear();
     }
 
-    /** For scripts: so many machines, and of each partition so many replicas that a write needs all of. */
+    /**
+     * For scripts: sets the member count and replication factor, with read quorum 1 and a write quorum of all replicas.
+     */
     void want(int machines, int replicas) {
         want(machines, replicas, 1, replicas);
     }
 
-    /** For scripts: so many machines and replicas, with the quorums of level eventual. */
+    /** For scripts: sets the member count, the replication factor and the quorums of level eventual. */
     void want(int machines, int replicas, int reads, int writes) {
         members = machines;
         factor = replicas;
@@ -144,12 +148,12 @@ final class MovingOperator {
         }
     }
 
-    /** For scripts: no new rings until it goes on. */
+    /** For scripts: pauses or resumes the creation of rings. */
     void hold(boolean now) {
         held = now;
     }
 
-    /** For scripts: whether it hears of the machine and tells it rings. */
+    /** For scripts: sets whether the operator can reach the machine to collect reports and deliver rings. */
     void reaches(SimMachine machine, boolean now) {
         if (now) {
             unreachable.remove(machine.name);
@@ -158,12 +162,12 @@ final class MovingOperator {
         }
     }
 
-    /** For scripts: rings are made, and nobody is told until it speaks again. */
+    /** For scripts: suspends or resumes the delivery of rings. Rings are still created. */
     void silent(boolean now) {
         silent = now;
     }
 
-    /** Nothing is left to do. */
+    /** Whether the ring matches the desired state. */
     boolean settled() {
         return settled;
     }
@@ -173,7 +177,10 @@ final class MovingOperator {
         return waits;
     }
 
-    /** The replacement of a member is held, by the brakes or because it may have had the only copy of acknowledged writes. */
+    /**
+     * Whether a replacement is blocked, by a safety check or because the member may have had the only copy of
+     * acknowledged writes.
+     */
     boolean holdsReplacement() {
         return givingUp.holdsOnlyCopy()
                 || waits.stream()
@@ -208,9 +215,12 @@ final class MovingOperator {
         publish();
     }
 
-    // --- what it knows
+    // --- observed state
 
-    /** Where the cluster heals it now and then loses sight of a machine that serves, for shorter or longer than it is patient. */
+    /**
+     * If healing is enabled, occasionally makes a running machine unreachable, for a time below or above the
+     * replacement timeout.
+     */
     private void loseSight() {
         if (cluster.heals && random.nextInt(90) == 0 && unreachable.isEmpty()) {
             SimMachine machine = cluster.machines.get(random.nextInt(cluster.machines.size()));
@@ -298,12 +308,12 @@ final class MovingOperator {
         return new MemberReports(reports);
     }
 
-    // --- what it wants
+    // --- desired state
 
     private void wish() {
         if (cluster.plan.policy() == Policy.MODES && random.nextInt(20) == 0) {
             singleLeader = !singleLeader;
-            // what a single copy acknowledged goes with its disk
+            // a write acknowledged by one replica would be lost with its disk
             boolean disksKeep = Collections.disjoint(cluster.plan.faults(), Fault.OF_DISKS);
             write = singleLeader && disksKeep && !cluster.heals ? 1 + random.nextInt(factor) : 2;
         }
@@ -353,7 +363,7 @@ final class MovingOperator {
                 .withDrainProofs(drained);
     }
 
-    /** As many as there are places, of machines whose store is empty. */
+    /** Returns machines with an empty store, up to the number of members that are missing. */
     private List<RingChange.NewMember> joiners(Ring now) {
         List<RingChange.NewMember> join = new ArrayList<>();
         for (SimMachine machine : cluster.machines) {
@@ -374,7 +384,10 @@ final class MovingOperator {
                         .count();
     }
 
-    /** Heard, and the ring names neither its store nor another one under its name that cannot be replaced. */
+    /**
+     * Whether the machine is reachable, its store is neither a member nor excluded, and any member with its name is
+     * being replaced.
+     */
     private boolean isOutside(Ring now, SimMachine machine, NodeCore core) {
         String storeId = core.store().identity().storeIdText();
         return !machine.gone
@@ -386,7 +399,7 @@ final class MovingOperator {
                                 member.getName().equals(machine.name) && member.getState() != MemberState.REPLACED);
     }
 
-    /** It was never a member, or it says that it gave everything away. */
+    /** Whether the store was never a member, or reports that it is fully drained. */
     private boolean isEmpty(SimMachine machine, NodeCore core) {
         if (core.keeper().current() == null) {
             return true;
@@ -414,7 +427,7 @@ final class MovingOperator {
                 "zone-" + ordinal % 3);
     }
 
-    // --- what it does
+    // --- actions
 
     private void step(Ring now) {
         DesiredRingState wanted = wanted(now);
@@ -423,7 +436,7 @@ final class MovingOperator {
         noteWaits(next);
         switch (next) {
             case RingMachine.Changed changed -> {
-                if (!changing || random.nextInt(12) > 0) { // else it dies before it wrote
+                if (!changing || random.nextInt(12) > 0) { // otherwise simulates a crash before the ring is written
                     Ring made = fault.published(now, changed.ring());
                     ring = made;
                     givingUp.made(now, made);
@@ -487,7 +500,7 @@ final class MovingOperator {
         cluster.reachedIf(step.contains(end), mark);
     }
 
-    /** Machines that came too late: nobody wants as many any more, and what they hold is nothing. */
+    /** Removes empty machines that started for a scale-up that is no longer wanted. */
     private void removeSurplus() {
         Ring now = ring;
         if (now == null) {
@@ -506,7 +519,10 @@ final class MovingOperator {
         }
     }
 
-    /** The machine of a store that proved that it is drained, or that a broken rule takes for such a one, goes with its disk. */
+    /**
+     * Removes the machine and disk of each store that has proved to be drained, or that a planted fault treats as
+     * drained.
+     */
     private void removeDrained(Ring before) {
         Ring now = ring;
         if (now == null) {

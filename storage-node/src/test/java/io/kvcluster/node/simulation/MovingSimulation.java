@@ -11,13 +11,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
 /**
- * One seed with ring changes and healing among the faults: as {@link Simulation}, with machines that come, go and lose their disks, and
- * the real machine of rings.
+ * Runs one seed like {@link Simulation}, but machines also join, leave and lose their disks, and the production ring
+ * state machine moves the partitions.
  *
- * <p>What is promised when disks are lost: as long as one is lost at a time, everything that was acknowledged by, or read at, a write
- * quorum or more. Another may be lost when the others have made up for the last: no ring names its store any more, and every store that
- * the ring names speaks and doubts nothing. What fewer acknowledged ({@code one}, {@code local}) may go with a disk, and with a store
- * that was given up while it was silent. To be silent, off, paused or parted takes nothing away from anybody, however many are.
+ * <p>If disks are lost one at a time, every value that was acknowledged or read by at least a write quorum must
+ * survive. The next disk may be lost once the cluster has recovered: the lost store has left the ring, and every member
+ * is reachable and has no suspect replica.
+ *
+ * <p>Writes at {@code one} and {@code local} may be lost with a disk, or with a store that was replaced while
+ * unreachable. Apart from that, no number of unreachable, stopped, paused or partitioned machines may cause data loss.
  */
 final class MovingSimulation {
     private static final long SECONDS = 1_000_000_000L;
@@ -54,12 +56,12 @@ final class MovingSimulation {
         return Simulation.Result.of(simulation.cluster, simulation.clients, true, ring == null ? 0 : ring.epoch());
     }
 
-    /** Longer and slower than a run without moves: these take some seconds each. */
+    /** Runs are longer and slower than those without moves, because each move takes several seconds. */
     static SimPlan plan(long seed) {
         SimPlan base = SimPlan.of(seed);
         EnumSet<Fault> faults = EnumSet.copyOf(base.faults());
         if (!heals(seed)) {
-            faults.remove(Fault.FSYNC_ERROR); // nobody would replace a store that failed for good
+            faults.remove(Fault.FSYNC_ERROR); // without healing, a permanently failed store would never be replaced
         } else if (seed % 2 == 0) {
             faults.add(Fault.OUTAGE);
         }
@@ -93,15 +95,16 @@ final class MovingSimulation {
     }
 
     /**
-     * In one of four runs a move takes long: the operator comes rarely, many clients want the same two keys over slow links, and mostly
-     * the replication factor is what changes. Of two replicas one that holds the answer is enough, of the three that follow it is not:
-     * so reads find what one set holds and the other does not.
+     * Whether moves are slow, as in one of four runs. The operator then reconciles rarely and mostly changes the
+     * replication factor, while many clients contend for two keys over slow links. A read result needs to be on only
+     * one of two replicas, but on two of three. Reads therefore find values that one replica set holds and the other
+     * does not.
      */
     private static boolean lingers(long seed) {
         return seed % 4 == 1;
     }
 
-    /** In the others nobody who is away is given up. */
+    /** Whether unreachable members are replaced. */
     private static boolean heals(long seed) {
         return !lingers(seed);
     }
@@ -121,7 +124,7 @@ final class MovingSimulation {
         operator.settle();
         Convergence convergence = new Convergence(cluster, operator);
         await(
-                "every move has ended and every copy is where the ring says",
+                "every move has finished and the replicas match the ring",
                 LIVENESS_SECONDS,
                 () -> convergence.obstacle().isEmpty());
         readEverything();
@@ -136,7 +139,10 @@ final class MovingSimulation {
         }
     }
 
-    /** What only one disk held went with the copy to others: when one is lost, that is nobody's own any more. */
+    /**
+     * Moves transfer writes that only one disk held to other machines. After any disk loss, every machine therefore
+     * counts as damaged.
+     */
     private Set<String> damaged() {
         Set<String> damaged = new TreeSet<>();
         cluster.machines.stream()

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Level local promises one disk: what it acknowledged or showed there it shows again, or something newer, through every crash and
- * power cut. So nothing may be shown there before it is durable.
+ * Level local guarantees durability on one disk. After any crash or power loss, a node must return a version at least
+ * as new as any that it acknowledged or returned before. A record must therefore not be visible before it is durable.
  */
 final class OneDiskCheck implements KeyCheck {
     private final Set<String> damaged;

@@ -1,16 +1,16 @@
 package io.kvcluster.node.simulation;
 
-/** What becomes of versions that do not know of each other. */
+/** The conflict policy and replication mode of a run. */
 enum Policy {
     LAST_WRITER_WINS,
     SIBLINGS,
-    /** A resolver of users gives the union of sets. */
+    /** A custom resolver that returns the union of sets. */
     CUSTOM,
-    /** Every so often a ring with another policy, LastWriterWins or Siblings; nodes hear of it one after the other. */
+    /** Alternates between LastWriterWins and Siblings. Nodes adopt each change at different times. */
     CHANGING,
     /** The last writer wins, and each partition is a Raft group. */
     GROUPS,
-    /** The same, and every so often a single leader takes all writes, or none any more. */
+    /** As {@link #GROUPS}, alternating between leaderless and single-leader mode. */
     MODES,
     /** As {@link #GROUPS}, with some keys that only their Raft group writes. */
     RECOVERY;
@@ -19,7 +19,7 @@ enum Policy {
         return this == GROUPS || this == MODES || this == RECOVERY;
     }
 
-    /** By its name in the ring of the start. */
+    /** Returns the name of the conflict policy in the first ring. */
     String inFirstRing() {
         return switch (this) {
             case LAST_WRITER_WINS, CHANGING, GROUPS, MODES, RECOVERY -> "LastWriterWins";

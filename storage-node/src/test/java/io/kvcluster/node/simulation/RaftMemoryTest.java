@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The Raft entries of all groups stay within the node's memory budget, whatever the followers and the clients do. */
+/** The Raft entries of all groups stay within the node's memory budget, regardless of follower lag and client load. */
 class RaftMemoryTest {
     private static final int VALUE_BYTES = 4_000;
     private static final long BUDGET = 48_000;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What a seed of {@link RecoverySimulation} decides before the run.
+ * The parameters that {@link RecoverySimulation} derives from a seed.
  *
  * @param base the machines, the clients and the background faults, none of which destroys data
  * @param read,write the quorums of level eventual; with a single leader, {@code write} replicas commit a write
@@ -31,7 +31,7 @@ record RecoveryPlan(
 
     private static final int[] FACTORS = {1, 2, 3, 3, 3, 5};
     private static final int[] FSYNC_MILLIS = {20, 200, 1_000};
-    /** So little that groups evict entries and read them back all the time. */
+    /** Small enough that Raft groups constantly evict entries and read them back. */
     private static final int SMALL_MEMORY_BYTES = 24_000;
 
     private static final int KEYS = 6;

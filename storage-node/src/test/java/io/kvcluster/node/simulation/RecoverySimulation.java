@@ -187,7 +187,10 @@ final class RecoverySimulation {
         }
     }
 
-    /** In half of the runs only their peers can tell the excluded members about the recovery. They must not remain a second cluster. */
+    /**
+     * Reconnects the excluded members, which must not keep serving as a second cluster. In half of the runs they can
+     * learn of the recovery only from their peers.
+     */
     private void returnExcluded() {
         List<SimMachine> excluded =
                 cluster.machines.stream().filter(machine -> machine.excluded).toList();

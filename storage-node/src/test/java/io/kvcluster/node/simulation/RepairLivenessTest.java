@@ -17,8 +17,8 @@ class RepairLivenessTest {
     private static final SimPlan.Upkeep EAGER = new SimPlan.Upkeep(200, 1_000, 3 * 3_600_000, 100);
 
     /**
-     * The watermark of a single replica rises without exchanges. It exceeds what the first exchange covers if the joining replica has old
-     * Raft entries that it has not applied yet.
+     * The watermark of a single replica rises without repair sessions. It exceeds the range of the first session if the
+     * joining replica has old Raft entries that it has not applied yet.
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 25, 50, 75})

@@ -70,7 +70,7 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
         assertThat(merged).as("%s accepts the record", machine.name).isTrue();
     }
 
-    /** Fences a key, as a Raft leader does that crashes before it proposes the takeover. */
+    /** Fences a key, like a Raft leader that crashes before it proposes the key promotion. */
     void fence(Key key) {
         this.<RecordView>call(
                 done -> replica().stateMachine().fence(key, script.ring().epoch(), reader(done)));

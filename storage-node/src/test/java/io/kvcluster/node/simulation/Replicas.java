@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What the replicas of all partitions hold, seen from outside while nothing runs. */
+/** Inspects the contents of all replicas between simulation steps. */
 final class Replicas {
     private static final int MANY = 10_000;
 
@@ -30,7 +30,7 @@ final class Replicas {
         return cluster.serving().stream().allMatch(machine -> machine.core() != null);
     }
 
-    /** Hints that are kept for machines that can take them. */
+    /** Counts the stored hints whose target machine can serve. */
     long hints() {
         if (!allUp()) {
             return Long.MAX_VALUE;
@@ -49,7 +49,7 @@ final class Replicas {
         return hints;
     }
 
-    /** A replica that doubts what it holds. */
+    /** Describes the first suspect replica, if any. */
     Optional<String> doubt() {
         if (!allUp()) {
             return Optional.of("a machine is not up");
@@ -67,7 +67,9 @@ final class Replicas {
         return Optional.empty();
     }
 
-    /** The first difference between two replicas of a partition, by their trees and by what their indexes hold. */
+    /**
+     * Describes the first difference between two replicas of a partition, comparing Merkle trees and index contents.
+     */
     Optional<String> difference() {
         if (!allUp()) {
             return Optional.of("a machine is not up");
@@ -110,8 +112,8 @@ final class Replicas {
     }
 
     /**
-     * Nothing is collected while a machine is away. What one replica collected before that, the other may keep: it is left out of what is
-     * compared.
+     * Collection stops while a machine is absent, so one replica may keep a tombstone that another has already
+     * collected. Removes such tombstones from the comparison, and returns whether there were any.
      */
     private boolean collected(
             TreeMap<Key, RecordMeta> held, TreeMap<Key, RecordMeta> there, SimMachine other, int partition) {
@@ -142,7 +144,7 @@ final class Replicas {
                 : List.of();
     }
 
-    /** A key of which some replica holds tombstones and nothing else. */
+    /** Describes the first key for which a replica holds only tombstones or expiring values. */
     Optional<String> tombstone() {
         if (!allUp()) {
             return Optional.of("a machine is not up");

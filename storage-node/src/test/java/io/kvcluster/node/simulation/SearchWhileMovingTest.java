@@ -12,13 +12,15 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Keys by prefix while partitions move: what was acknowledged before the search is found, whatever ring the node has that searches. */
+/**
+ * During a move, a prefix search finds every key acknowledged before it began, even if the coordinator has an old ring.
+ */
 class SearchWhileMovingTest {
     private static final long MILLIS = 1_000_000;
 
     /**
-     * The node that searches was cut off while the partition moved away from it. Of the old replicas one has missed the write that was
-     * acknowledged since: the two of them are a majority of the replicas that the old ring names.
+     * The coordinator was cut off while the partition moved away from it. Another source replica missed a later
+     * acknowledged write. Together they form a majority of the replicas in the old ring.
      */
     @Test
     void anOldRingHidesNoKey() {

@@ -28,7 +28,7 @@ final class ServiceCheck {
     /** Virtual time for all keys and levels together. */
     static final long BOUND_SECONDS = 30;
 
-    /** Weakest first: a write at strong hands the key to its Raft group, which then decides at every level. */
+    /** Weakest first, because a write at strong promotes the key, and its Raft group then serves every level. */
     private static final List<ConsistencyLevel> LEVELS = List.of(ConsistencyLevel.values());
 
     private static final long MILLIS = 1_000_000;

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A resolver that gives the union makes a set that only grows: a read has all that was acknowledged before it, nothing that nobody
- * put, and at quorum whatever an earlier read at quorum had.
+ * With a union resolver, a key is a grow-only set. A read must contain every element acknowledged before it, and no
+ * element that was never written. A quorum read must also contain every element of an earlier quorum read.
  */
 final class SetCheck implements KeyCheck {
     @Override

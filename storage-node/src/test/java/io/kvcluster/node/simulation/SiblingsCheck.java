@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A value goes when a write that has seen it comes, and not otherwise. */
+/** Checks that a sibling is removed if and only if the context of a later write covers it. */
 final class SiblingsCheck implements KeyCheck {
     private final Map<Long, Dot> dots = new HashMap<>();
 
@@ -85,7 +85,10 @@ final class SiblingsCheck implements KeyCheck {
                         && context(write.context, write.key).covers(dot));
     }
 
-    /** The answer's context covers the write itself: its entry with the version as stamp names the actor. */
+    /**
+     * Derives the put's dot from the returned context. The entry whose HLC timestamp equals the version identifies the
+     * actor.
+     */
     private Dot dotOf(SimOperation put) {
         return dots.computeIfAbsent(put.id, _ -> {
             Outcome.Applied applied = (Outcome.Applied) Objects.requireNonNull(put.outcome);

@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Machines, their network, and what is known of the run so far. */
+/** The simulated machines and network, with the marks and the first violation of the run. */
 final class SimCluster {
     static final int PARTITIONS = 8;
-    /** With a quorum alive, a cluster makes progress within this. */
+    /** With a quorum alive, the cluster must make progress within this time. */
     private static final long LIVENESS_SECONDS = 60;
 
     private static final long STEP_NANOS = 20_000_000;
@@ -55,7 +55,7 @@ final class SimCluster {
     final PossibleLeaders possibleLeaders = new PossibleLeaders();
     private final Wire wire;
     private final RandomGenerator resolverChance;
-    /** What stays away is given up, who returns joins anew, and failed disks are replaced. */
+    /** Whether unreachable members and failed disks are replaced. A replaced member that returns joins again. */
     boolean heals;
 
     private boolean underLoad = true;
@@ -90,9 +90,9 @@ final class SimCluster {
         return machines.get(Integer.parseInt(name.substring("node-".length())));
     }
 
-    // --- what machines are made with
+    // --- node dependencies and settings
 
-    /** What a node sees of everything else. */
+    /** Returns the simulated dependencies of a node. */
     NodeCore.Dependencies worldOf(String machine, SimEnvironment environment, Consumer<Runnable> door) {
         return new NodeCore.Dependencies(
                 environment,
@@ -101,7 +101,10 @@ final class SimCluster {
                 Map.of(UnionResolver.NAME, new UnionResolver(resolverChance)));
     }
 
-    /** Production's, but for times and sizes that let a short run see what takes long. */
+    /**
+     * Returns the production settings with shorter times and smaller sizes, so that short runs reach slow background
+     * work.
+     */
     NodeCore.Settings settings(String name) {
         return new NodeCore.Settings(
                 name,
@@ -179,9 +182,9 @@ final class SimCluster {
         }
     }
 
-    // --- what is known of the run
+    // --- state of the run
 
-    /** Clients are at work. */
+    /** Whether the clients are still running. */
     boolean isUnderLoad() {
         return underLoad;
     }
@@ -201,7 +204,7 @@ final class SimCluster {
                         > 1;
     }
 
-    /** No process has ended yet, so that what replicas missed is known to those who sent it. */
+    /** Whether no process has exited yet. Until then, coordinators know of every write that a replica missed. */
     boolean isUnbroken() {
         return machines.stream().allMatch(machine -> machine.lives() == 1 && machine.isUp());
     }
@@ -223,7 +226,7 @@ final class SimCluster {
         marks.retainAll(before);
     }
 
-    /** Nothing after this counts: the first violation is the one that explains. */
+    /** Records a violation. Only the first is kept, because later ones are usually its consequences. */
     void bug(String what) {
         if (broken.isEmpty()) {
             broken = Optional.of(what);
@@ -245,7 +248,11 @@ final class SimCluster {
         await(what, condition, () -> "");
     }
 
-    /** Lets time pass until the condition holds; within a virtual minute. @param details of why it does not */
+    /**
+     * Advances virtual time until the condition holds. Records a violation after a virtual minute.
+     *
+     * @param details describes why the condition does not hold
+     */
     void await(String what, BooleanSupplier condition, Supplier<String> details) {
         await(what, LIVENESS_SECONDS, condition, details);
     }
@@ -266,7 +273,7 @@ final class SimCluster {
         trace.say("world", () -> what);
     }
 
-    /** Every machine that can serve does, under the ring of this epoch, with links to every other. */
+    /** Whether every machine that can serve uses the ring of this epoch and has links to all the others. */
     boolean converged(long epoch) {
         for (SimMachine machine : serving()) {
             NodeCore core = machine.core();
@@ -286,7 +293,7 @@ final class SimCluster {
         return true;
     }
 
-    /** Notes what only a look from outside shows. */
+    /** Records the marks that can be detected only by polling. */
     void look() {
         machines.forEach(SimMachine::look);
     }
@@ -298,7 +305,7 @@ final class SimCluster {
                 .toList();
     }
 
-    /** Machines that the ring names and that are not given up. */
+    /** Returns the machines whose store has neither failed nor been lost. */
     List<SimMachine> serving() {
         return machines.stream()
                 .filter(machine -> !machine.failed && !machine.diskLost)

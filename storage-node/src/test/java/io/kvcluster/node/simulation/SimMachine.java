@@ -26,9 +26,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A machine with its disk and its clock, and the process that runs on it now, if one does. */
+/** A simulated machine with its disk, its clock and its current process, if any. */
 final class SimMachine {
-    /** What is left of a full disk: less than the reserve, so that writes are refused, but small files still fit. */
+    /** Free bytes on a full disk. This is below the reserve, so writes are refused, but small files still fit. */
     private static final long FULL = 40 << 10;
 
     final SimCluster cluster;
@@ -42,40 +42,40 @@ final class SimMachine {
     private boolean powerIsOff;
     private boolean away;
 
-    /** The disk failed so often that the store refuses to start: an operator would replace it. */
+    /** The store refuses to start after repeated disk errors. The operator would replace it. */
     boolean failed;
 
-    /** Forces that failed, or will. */
+    /** Number of fsync failures injected, including pending ones. */
     int failedForces;
 
-    /** What was durable here is no longer. */
+    /** Durable data was lost on this machine at some point. */
     boolean lostData;
 
-    /** The same, and the others have not made up for it: no other disk may be lost meanwhile. */
+    /** Data was lost and has not been restored yet. No other disk may be lost until it is. */
     boolean unhealed;
 
-    /** How often a lost disk of it was made up for. */
+    /** How many times the cluster has recovered from a lost disk of this machine. */
     int healed;
 
-    /** Something on its disk turned, and that disk is still there. */
+    /** The current disk has flipped bits. */
     boolean damaged;
 
-    /** Its store was given up while it was silent: what it alone held may be missing. */
+    /** The store was replaced while unreachable, so writes that only it held may be lost. */
     boolean givenUp;
 
-    /** It has a store that no ring names. */
+    /** The machine has a new store that is not in the ring. */
     boolean diskLost;
 
-    /** Some partition was emptied here once, because deletes went on without it. */
+    /** A replica on this machine was discarded at some point because it had missed collected deletes. */
     boolean emptied;
 
-    /** It was drained and taken away, with its disk. */
+    /** The machine was drained and removed, with its disk. */
     boolean gone;
 
     /** It keeps running with a store that a forced recovery excluded; another machine takes its place. */
     boolean excluded;
 
-    /** It may be suspect of partitions that it is about to get. */
+    /** The machine may receive partitions by moves, so suspect replicas are expected. */
     boolean copies;
 
     /** Writes that lost to an older value because a Raft group owned the key. */
@@ -85,7 +85,7 @@ final class SimMachine {
 
     private @Nullable Life life;
 
-    /** One process from its start to its end. */
+    /** One process, from start to exit. */
     private static final class Life {
         final SimEnvironment environment;
         final SimLoop door;
@@ -116,18 +116,18 @@ final class SimMachine {
         return new TimedDisk(cluster.world, cluster.world.newRandom(name + " disk times " + boots), disk);
     }
 
-    // --- lives
+    // --- process lifecycle
 
     boolean isUp() {
         return life != null;
     }
 
-    /** A process runs here, and whoever asks it hears it. */
+    /** Whether a process is running, has opened its store and is not paused. */
     boolean speaks() {
         return life != null && life.core != null && !life.paused;
     }
 
-    /** Processes that have started here. */
+    /** Returns the number of processes started on this machine. */
     int lives() {
         return lives;
     }
@@ -204,7 +204,7 @@ final class SimMachine {
         }
     }
 
-    /** From within: the power went in a call of the disk, the process ended itself, or a bug. */
+    /** Handles a throwable that terminated the process: a power loss during a disk call, a deliberate halt or a bug. */
     private void died(Throwable how) {
         switch (how) {
             case PowerCut _ -> {
@@ -227,7 +227,7 @@ final class SimMachine {
         cluster.world.at((50 + cluster.random.nextInt(millis)) * 1_000_000L, this::boot);
     }
 
-    /** kill -9: the machine stays, and with it what was written. */
+    /** Simulates kill -9. The machine keeps running, so data in the page cache survives. */
     void kill() {
         if (life != null) {
             cluster.trace.say(name, () -> "is killed");
@@ -242,9 +242,9 @@ final class SimMachine {
     }
 
     /**
-     * The power goes in the n-th call of the disk from now on; with an idle disk a little later.
+     * Cuts the power during the given disk call from now, or after 150 ms if the disk is idle.
      *
-     * @param torn rather as a force of several pages begins
+     * @param torn whether to cut it instead when a multi-page fsync begins
      */
     void cutPowerInACall(int call, boolean torn) {
         int mine = lives;
@@ -261,7 +261,7 @@ final class SimMachine {
         });
     }
 
-    /** What is being forced to the disk then is lost, or not. */
+    /** Cuts the power after the delay. Data in an unfinished fsync may or may not survive. */
     void losePowerAfter(long nanos) {
         TimedDisk mine = timed;
         mine.powerGoesAfter(nanos);
@@ -291,7 +291,7 @@ final class SimMachine {
         }
     }
 
-    /** The machine goes, and its disk with it. */
+    /** Removes the machine and its disk. */
     void remove() {
         kill();
         cluster.trace.say(name, () -> "is taken away");
@@ -299,7 +299,7 @@ final class SimMachine {
         diskLost = false;
     }
 
-    /** Another machine under the same name, with an empty disk. */
+    /** Starts a new machine with the same name and an empty disk. */
     void renew() {
         gone = false;
         failed = false;
@@ -319,7 +319,7 @@ final class SimMachine {
         boot();
     }
 
-    /** A new, empty disk in the same machine. */
+    /** Kills the process and replaces the disk with an empty one. */
     void loseDisk() {
         kill();
         cluster.trace.say(name, () -> "has a new, empty disk");
@@ -344,14 +344,14 @@ final class SimMachine {
         }
     }
 
-    /** Off, and not on again before {@link #comeBack}. */
+    /** Kills the process and prevents restarts until {@link #comeBack}. */
     void goAway() {
         cluster.trace.say(name, () -> "goes away");
         away = true;
         kill();
     }
 
-    /** The ring in use here; null while there is none, or no process. */
+    /** Returns the node's current ring, or null without a ring or a process. */
     @Nullable Ring ring() {
         NodeCore core = core();
         return core == null ? null : core.keeper().current();
@@ -382,7 +382,7 @@ final class SimMachine {
         }
     }
 
-    /** SIGTERM. */
+    /** Simulates SIGTERM: a graceful shutdown, followed by a restart. */
     void stop() {
         Life mine = life;
         if (mine == null || mine.core == null || mine.stopping) {
@@ -412,12 +412,12 @@ final class SimMachine {
         }
     }
 
-    /** Shrinks the disk until at most so many bytes are free. */
+    /** Shrinks the disk until at most {@code bytes} are free. */
     void limitFreeSpace(long bytes) {
         disk.capacity(disk.totalBytes() - Math.max(0, disk.freeBytes() - bytes));
     }
 
-    /** One bit turns of a sealed segment, or of the file that says what is in it. Nothing happens when there is none yet. */
+    /** Flips one bit in a sealed segment or its index file. Does nothing if there is none yet. */
     void flipBit() {
         List<String> files = disk.list("log").stream()
                 .filter(file -> file.endsWith(".seg") || file.endsWith(".hints"))
@@ -426,7 +426,7 @@ final class SimMachine {
         if (files.size() < 2) {
             return;
         }
-        // the last one is written to: what turns there may be taken for a torn tail
+        // Skip the active segment, where damage may be mistaken for a torn tail.
         String file = "log/" + files.get(cluster.random.nextInt(files.size() - 1));
         int offset = cluster.random.nextInt(disk.content(file).length);
         cluster.trace.say(name, () -> "bit " + offset + " of " + file + " turns");
@@ -437,7 +437,7 @@ final class SimMachine {
         disk.flip(file, offset, cluster.random.nextInt(8));
     }
 
-    // --- looks from outside
+    // --- inspection
 
     boolean leads(int partition) {
         NodeCore core = core();
@@ -466,7 +466,7 @@ final class SimMachine {
         }
     }
 
-    /** Notes what nobody tells. */
+    /** Records the marks for which the node emits no event. */
     void look() {
         NodeCore core = core();
         if (core == null) {
@@ -484,16 +484,16 @@ final class SimMachine {
         cluster.reachedIf(core.store().report().compaction().rounds() > 0, Mark.SEGMENT_COMPACTED);
     }
 
-    // --- what clients and the operator do with it
+    // --- requests
 
-    /** A page of keys, as {@link #submit}; to a process that is there. */
+    /** Submits a prefix search, like {@link #submit}. The process must be running. */
     void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
         Life mine = Objects.requireNonNull(life);
         NodeCore core = Objects.requireNonNull(mine.core);
         mine.door.post(() -> core.finder().find(question, answer -> cluster.world.at(0, () -> done.accept(answer))));
     }
 
-    /** A command on the way to the process's door. The answer is lost with the process. */
+    /** Submits a client command to the process. The response is lost if the process exits. */
     void submit(Command command, Consumer<Outcome> done) {
         Life mine = life;
         if (mine == null || mine.core == null) {

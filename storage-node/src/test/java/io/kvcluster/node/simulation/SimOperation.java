@@ -11,14 +11,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One operation of a client, with all that its client learned. Large values are long only on the wire: here they are their names. */
+/**
+ * One client operation and its outcome. Large values are padded only on the wire; here they are identified by their
+ * names.
+ */
 final class SimOperation {
     /**
-     * What is asked for.
+     * The parameters of an operation.
      *
-     * @param level null for the default of the ring
-     * @param ttlMillis of a put; 0 for never
-     * @param ifVersion of a write that is conditional; null for none
+     * @param level null for the ring's default
+     * @param ttlMillis the TTL of a put; 0 for none
+     * @param ifVersion the expected version of a conditional write; null if unconditional
      */
     record Request(
             String key,
@@ -58,7 +61,7 @@ final class SimOperation {
         this.completed = invoked;
     }
 
-    /** The same request as a read that found a value; null for none. */
+    /** Returns a read with the same timing that found the given value, or found nothing if the value is null. */
     SimOperation asRead(long version, @Nullable String value) {
         Request read = new Request(key, Action.get(), level, context, 0);
         SimOperation seen = new SimOperation(-id, client, read, invoked);
@@ -93,22 +96,22 @@ final class SimOperation {
         return outcome instanceof Outcome.Read;
     }
 
-    /** It was, or may have been, applied. */
+    /** Whether this is a write that was or may have been applied. */
     boolean mayHaveHappened() {
         return isWrite() && !(outcome instanceof Outcome.NotApplied);
     }
 
-    /** Its outcome was known before the other began. */
+    /** Whether this operation completed before the other began. */
     boolean precedes(SimOperation other) {
         return completed < other.invoked;
     }
 
-    /** Of an acknowledged write. */
+    /** Returns the version of an acknowledged write, and otherwise 0. */
     long version() {
         return outcome instanceof Outcome.Applied applied ? applied.version() : 0;
     }
 
-    /** Null when that is not known. */
+    /** Returns the level that served the operation, or null if unknown. */
     @Nullable ConsistencyLevel servedAt() {
         return switch (outcome) {
             case Outcome.Applied applied -> applied.servedBy().level();
@@ -117,7 +120,7 @@ final class SimOperation {
         };
     }
 
-    /** The node that coordinated it; empty when that is not known. */
+    /** Returns the coordinator's name, or an empty string if unknown. */
     String servedBy() {
         return switch (outcome) {
             case Outcome.Applied applied -> applied.servedBy().node();
@@ -126,7 +129,7 @@ final class SimOperation {
         };
     }
 
-    /** Held by R + W > N when it was acknowledged, or asked of so many when it was read. The ring's default is one of these. */
+    /** Whether the level uses overlapping read and write quorums. The ring's default level always does. */
     boolean meetsEveryQuorum() {
         return switch (level) {
             case null -> true;
@@ -135,7 +138,7 @@ final class SimOperation {
         };
     }
 
-    /** At a level whose reads are never older than each other. */
+    /** Whether the level is linearizable. */
     boolean isRegister() {
         return level == ConsistencyLevel.QUORUM || level == ConsistencyLevel.ALL || level == ConsistencyLevel.STRONG;
     }
@@ -144,17 +147,20 @@ final class SimOperation {
         return outcome instanceof Outcome.Read read ? read.siblings() : List.of();
     }
 
-    /** The live values that a read returned; empty for nothing. */
+    /** Returns the live values that a read found. */
     List<Outcome.Version> found() {
         return siblings().stream().filter(version -> !version.deleted()).toList();
     }
 
-    /** Their names. */
+    /** Returns the names of the live values that a read found. */
     List<String> names() {
         return found().stream().map(SimOperation::name).toList();
     }
 
-    /** As {@link #names}; of a set that a resolver did not merge yet, what is in it all the same. */
+    /**
+     * Like {@link #names}, but for a set returns the elements of all siblings, whether or not the resolver has merged
+     * them.
+     */
     List<String> elements() {
         return KeyKind.of(key) == KeyKind.SET
                 ? names().stream()
@@ -164,21 +170,21 @@ final class SimOperation {
                 : names();
     }
 
-    /** The live values that a read showed, as their writers gave them; none of a set, of which a resolver makes other values. */
+    /** Returns the live values that a read found, by version. Empty for a set, whose values the resolver rewrites. */
     Map<Long, String> valuesByVersion() {
         return KeyKind.of(key) == KeyKind.SET
                 ? Map.of()
                 : found().stream().collect(Collectors.toMap(Outcome.Version::version, SimOperation::name));
     }
 
-    /** What a register holds, that is its newest version: null when that is a delete, or there is none. */
+    /** Returns the value of the newest version, or null if that is a tombstone or the key is absent. */
     @Nullable String register() {
         return siblings().isEmpty() || siblings().getFirst().deleted()
                 ? null
                 : name(siblings().getFirst());
     }
 
-    /** The newest version that a read showed, also when it is a delete; 0 for none. */
+    /** Returns the newest version that a read found, including tombstones, or 0 if there is none. */
     long newestVersion() {
         return siblings().isEmpty() ? 0 : siblings().getFirst().version();
     }
@@ -236,7 +242,7 @@ final class SimOperation {
         };
     }
 
-    /** Both, for a sentence about it. */
+    /** Describes the request and its outcome. */
     String told() {
         return asked() + " " + heard();
     }

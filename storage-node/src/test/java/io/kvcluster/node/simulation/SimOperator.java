@@ -14,8 +14,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes rings by the rules of module ring: the first once every store told its id, later ones that change defaults and the
- * quorums of some partitions. It reaches each node now and then only; the others learn a ring from their peers.
+ * A simulated operator with fixed members. It creates the first ring once every store has reported its ID. Later rings
+ * change the defaults and the quorums of some partitions. It delivers each ring to a random subset of the nodes, and
+ * the others learn it from their peers.
  */
 final class SimOperator {
     private static final long MILLIS = 1_000_000;
@@ -35,12 +36,12 @@ final class SimOperator {
         reconcile();
     }
 
-    /** No new rings any more; the last one is still shown to whoever lacks it. */
+    /** Stops creating rings. The last ring is still delivered to every node. */
     void settle() {
         changing = false;
     }
 
-    /** Of the newest ring; 0 before the first. */
+    /** Returns the epoch of the newest ring, or 0 before the first. */
     long epoch() {
         return ring == null ? 0 : ring.epoch();
     }
@@ -106,7 +107,7 @@ final class SimOperator {
         };
     }
 
-    /** Where the mode changes, followers of some runs lag. */
+    /** Adds a replication delay to a third of the runs that switch modes. */
     private static Defaults.Builder delayed(SimCluster cluster) {
         boolean lag = cluster.plan.policy() == Policy.MODES && cluster.plan.seed() % 3 == 0;
         return lag
@@ -116,8 +117,8 @@ final class SimOperator {
     }
 
     /**
-     * Quorums of two or three of three: read and write quorums of neighbouring epochs, and of any two, overlap. Defaults change with
-     * an epoch like any other part of the ring.
+     * Creates a ring with random changes to defaults and quorums. Quorums are two or three of three replicas, so the
+     * read and write quorums of any two epochs overlap.
      */
     private Ring next(Ring before) {
         RingCheck made = RingChange.next(before, table -> {

@@ -8,18 +8,19 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * What a seed decides before anything runs.
+ * The parameters of a run, derived from its seed.
  *
- * @param nodes machines; every key has three replicas, or as many as there are machines
- * @param loops core loops of a node
- * @param faults the kinds that happen in this run
+ * @param nodes number of machines; every key has three replicas, or fewer if there are fewer machines
+ * @param loops event loops per node
+ * @param faults the kinds of faults to inject
  * @param faultEveryMillis mean time between two faults
- * @param clockSpreadMillis wall clocks differ by at most this
- * @param driftPerMillion clocks are at most so much too fast or too slow
- * @param lossPerMillion frames that need a retransmission
- * @param keys how many are used: few are fought for
- * @param thinkMillis a client waits up to this between two operations
- * @param leaveOneAway after the faults one machine stays away for a while: the others must go on
+ * @param clockSpreadMillis maximum skew between wall clocks
+ * @param driftPerMillion maximum clock drift
+ * @param lossPerMillion rate of frames that need a retransmission
+ * @param keys number of keys; fewer keys mean more contention
+ * @param thinkMillis maximum pause between two operations of a client
+ * @param leaveOneAway whether one machine stays down for a while after the faults, during which the others must make
+ *     progress
  */
 record SimPlan(
         long seed,
@@ -37,28 +38,29 @@ record SimPlan(
         int operationsPerClient,
         boolean leaveOneAway,
         Upkeep upkeep) {
-    /** Clocks may be this far apart; a cluster is promised to work up to 2 s. */
+    /** Maximum simulated clock skew. A cluster is guaranteed to work with up to 2 s. */
     static final int MAX_CLOCK_SPREAD_MILLIS = 1_500;
 
     private static final int[] THINK_MILLIS = {3, 10, 40, 120};
 
     /**
-     * How repair goes about it.
+     * Settings of anti-entropy repair and hinted handoff.
      *
-     * @param exchangeEveryMillis between two exchanges that nothing asks for
-     * @param coverLagMillis exchanges cover what is older
-     * @param hintWindowMillis hints that are older are given up
-     * @param hints that are kept for one machine
+     * @param exchangeEveryMillis interval between periodic repair sessions
+     * @param coverLagMillis repair covers only records older than this
+     * @param hintWindowMillis hints older than this are discarded
+     * @param hints maximum number of hints per target machine
      */
     record Upkeep(int exchangeEveryMillis, int coverLagMillis, int hintWindowMillis, int hints) {
-        /** So rarely that a run sees only those that something asks for, as in production. */
+        /** An interval long enough that a run has only triggered repair sessions, as with the production setting. */
         static final int SELDOM = 600_000;
 
         static final Upkeep USUAL = new Upkeep(SELDOM, 64_000, 3 * 3_600_000, 100);
 
         /**
-         * As in production, exchanges cover nothing that a request under way may still know of: the lag is longer than any deadline
-         * and twice the spread of clocks. Else a read whose first answer is old and whose second comes after a collection is stale.
+         * Draws random settings. As in production, the cover lag is at least the longest deadline plus twice the clock
+         * skew, so repair covers no record that a request in flight may have seen. Otherwise a read could be stale if
+         * its first response is old and its second follows a tombstone collection.
          */
         static Upkeep of(Random random, int clockSpreadMillis) {
             int least = LONGEST_DEADLINE_MILLIS + 2 * clockSpreadMillis;
@@ -71,7 +73,7 @@ record SimPlan(
         }
     }
 
-    /** Of a client's request, with what it takes to reach the node. */
+    /** The longest deadline of a client request, including the latency to the node. */
     static final int LONGEST_DEADLINE_MILLIS = 700;
 
     static SimPlan of(long seed) {
@@ -104,7 +106,7 @@ record SimPlan(
                 Upkeep.of(random, clockSpreadMillis));
     }
 
-    /** The same under another policy. */
+    /** Returns this plan with a different policy. */
     SimPlan under(Policy other) {
         return new SimPlan(
                 seed,

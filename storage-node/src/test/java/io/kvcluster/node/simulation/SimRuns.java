@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Many seeds on all processors, or one with its trace. */
+/** Runs many seeds in parallel, or replays one with its trace. */
 final class SimRuns {
-    /** Where the fixed seeds of the tests begin. */
+    /** The first of the fixed seeds that tests run. */
     static final long FIRST_SEED = 1;
 
     private final Kind kind;
@@ -37,16 +37,16 @@ final class SimRuns {
         this.kind = kind;
     }
 
-    /** The simulations of a seed. */
+    /** The available simulations. */
     enum Kind {
-        /** The members stay as they are. */
+        /** Fixed members. */
         STILL(Mark.still()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
                 return traced ? Simulation.traced(seed) : Simulation.run(seed);
             }
         },
-        /** The same, where each partition is a Raft group. */
+        /** Fixed members, with Raft groups. */
         GROUPS(Mark.groups()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
@@ -57,21 +57,21 @@ final class SimRuns {
                         traced);
             }
         },
-        /** Members come, go, are given up and replaced. */
+        /** Members join, leave and are replaced. */
         MOVING(Mark.moves()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
                 return MovingSimulation.run(seed, MoveFault.NONE, traced);
             }
         },
-        /** The same, where each partition is a Raft group. */
+        /** Changing members, with Raft groups. */
         MOVING_GROUPS(Mark.groups()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
                 return MovingSimulation.run(MovingSimulation.plan(seed).under(Policy.GROUPS), MoveFault.NONE, traced);
             }
         },
-        /** And now and then a single leader takes all writes. */
+        /** Changing members, with switches between leaderless and single-leader mode. */
         MODES(Mark.modes()) {
             @Override
             Simulation.Result run(long seed, boolean traced) {
@@ -95,7 +95,11 @@ final class SimRuns {
         abstract Simulation.Result run(long seed, boolean traced);
     }
 
-    /** Seeds {@code first} to {@code first + seeds - 1}. @param progress hears a line now and then */
+    /**
+     * Runs seeds {@code first} to {@code first + seeds - 1}.
+     *
+     * @param progress receives progress lines and failure descriptions
+     */
     static SimRuns of(
             Kind kind, long first, long seeds, LongFunction<Simulation.Result> run, Consumer<String> progress) {
         SimRuns sum = new SimRuns(kind);
@@ -121,8 +125,10 @@ final class SimRuns {
     }
 
     /**
-     * Whether one of so many seeds shows that a promise is broken. @param known are tried first: they showed it once, and save the search until other
-     * code changes what a seed does
+     * Returns whether any of the given number of seeds finds a violation.
+     *
+     * @param known seeds that found it before; they are tried first, and save the search until a code change alters
+     *     their schedule
      */
     static boolean showsFault(long seeds, LongFunction<Simulation.Result> run, long... known) {
         return oneShows(seeds, seed -> run.apply(seed).violation().isPresent(), known);
@@ -187,7 +193,10 @@ final class SimRuns {
                         unreached());
     }
 
-    /** {@code KINDS SEEDS n [first]} runs many, {@code KIND SEED x} replays one with its trace, {@code KINDS FAULTS n} counts what is missed. */
+    /**
+     * {@code KINDS SEEDS n [first]} runs many seeds. {@code KIND SEED x} replays one with its trace. {@code KINDS
+     * FAULTS n} counts the seeds that detect each planted fault.
+     */
     public static void main(String[] args) {
         if (args.length < 3) {
             System.err.println("usage: KIND[,KIND...] SEEDS n [first] | SEED x | FAULTS n [name]; kinds: "
@@ -221,7 +230,7 @@ final class SimRuns {
         return result.violation().isEmpty();
     }
 
-    /** Of each rule that is taken away: how many seeds show that a promise is broken. */
+    /** Prints, for each planted fault, how many seeds detect it. */
     private static boolean faults(Kind kind, long seeds, String only) {
         record Faulty(PlantedFault planted, LongFunction<Simulation.Result> run) {}
         Map<String, Faulty> faults = new LinkedHashMap<>();

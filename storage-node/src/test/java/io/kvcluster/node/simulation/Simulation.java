@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** One seed, from the start of the machines to the verdict. */
+/** Runs one seed with fixed members, from starting the machines to the final checks. */
 final class Simulation {
     static final long RESERVED_MILLIS = 2_000;
 
@@ -19,12 +19,12 @@ final class Simulation {
     private final Faults faults;
 
     /**
-     * How it went.
+     * The outcome of one run.
      *
-     * @param moves with ring changes and healing, as {@link MovingSimulation}
-     * @param violation the first thing that must not be; empty for a good run
-     * @param answered operations that were not refused and whose outcome is known
-     * @param epochs rings that were made
+     * @param moves whether the run included moves and healing, as in {@link MovingSimulation}
+     * @param violation the first violation; empty if the run passed
+     * @param answered number of operations that succeeded
+     * @param epochs number of rings created
      */
     record Result(
             SimPlan plan,
@@ -83,11 +83,11 @@ final class Simulation {
         }
     }
 
-    /** What is wrong with the world itself, in tests of the checks. */
+    /** Faults planted in the simulated disks, to test that the checks detect them. */
     enum Sabotage {
         NOTHING,
         NO_FSYNC,
-        /** A failed fsync is repeated, and the second one says that all is well. */
+        /** A failed fsync is retried, and the retry falsely reports success. */
         SECOND_FSYNC
     }
 
@@ -137,7 +137,10 @@ final class Simulation {
         return damaged;
     }
 
-    /** Clocks differ and drift, and a process that starts again begins above the stamps that the last one had reserved. */
+    /**
+     * Allows for clock skew and drift, and for a restarted process starting above the HLC timestamps that its
+     * predecessor reserved.
+     */
     private long clockSlackNanos() {
         return (plan.clockSpreadMillis() + RESERVED_MILLIS) * 1_000_000L;
     }

@@ -10,8 +10,8 @@ import io.kvcluster.node.version.KeyRecord;
 import org.junit.jupiter.api.Test;
 
 /**
- * A Raft group takes over a key that has no value, and releases it again. If a store that was absent later delivers the takeover's record, that
- * record must not replace a newer write.
+ * A Raft group promotes a key that has no value, and releases it again. If a store that was absent later delivers the
+ * promotion's record, that record must not replace a newer write.
  */
 class StaleTakeoverRecordTest {
     private static final int PARTITION = 0;

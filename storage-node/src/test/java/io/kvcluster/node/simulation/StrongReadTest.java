@@ -54,7 +54,7 @@ class StrongReadTest {
                 strong.script.putIfVersion(leader, strong.key, "too late", ((Outcome.Applied) written).version()),
                 Reason.VERSION_MISMATCH);
 
-        // No clock can bring a tombstone back to life.
+        // A tombstone stays deleted regardless of the next leader's clock.
         assertThat(shown(strong, leader).siblings()).singleElement().matches(SiblingMeta::tombstone);
     }
 

@@ -57,7 +57,7 @@ final class StrongScript {
         return replicas().stream().filter(machine -> !machine.equals(leader)).toList();
     }
 
-    /** Different keys of the partition. */
+    /** Returns distinct keys of the partition. */
     List<Key> keys(int count) {
         return IntStream.iterate(0, i -> i + 1)
                 .mapToObj(i -> Key.of("other-" + i))
@@ -66,7 +66,7 @@ final class StrongScript {
                 .toList();
     }
 
-    /** The write has to succeed. */
+    /** Writes at strong on the leader and asserts success. */
     void put(Key written, String value) {
         applied(script.put(leader(), written, value, ConsistencyLevel.STRONG));
     }

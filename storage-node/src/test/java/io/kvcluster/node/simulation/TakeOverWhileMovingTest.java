@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** To copy a partition may take hours. A group takes keys over meanwhile. */
+/** Copying a partition may take hours, so key promotion must work during the copy. */
 class TakeOverWhileMovingTest {
-    /** Both targets have to be fenced, and the one that joins cannot complete its copy: it does not hear one of the two that hold the partition. */
+    /**
+     * Both target replicas must be fenced. The joining one cannot complete its copy, because it is cut off from one of
+     * the two source replicas.
+     */
     @Test
     void aKeyIsTakenOverBeforeTheCopiesAreComplete() {
         MoveScript script = new MoveScript(4, 2, MoveFault.NONE);

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** A group takes a key over while a replica still lacks a write of a quorum: that write takes effect once. */
+/** A key is promoted while one replica still lacks a leaderless write. That write must take effect exactly once. */
 class TakenOverWriteTest {
     private static final long MILLIS = 1_000_000;
 
     /**
-     * Who replaces the replacement knows nothing of the first write, and neither do those that the group asks: the key's context does not name it
-     * any more.
+     * The coordinator of the third write is unaware of the first, and so are the replicas that the promotion reads. The
+     * key's context therefore no longer covers the first write.
      */
     @Test
     void aWriteThatWasReplacedTwiceDoesNotComeBack() {
@@ -59,7 +59,8 @@ class TakenOverWriteTest {
         List<SimMachine> others = script.othersThan(coordinator);
         assertThat(script.put(coordinator, key, "old", ConsistencyLevel.ALL)).isInstanceOf(Outcome.Applied.class);
 
-        // The version query completes after 50 ms. The write is lost in flight, and is sent again after the takeover.
+        // The version query completes after 50 ms. The write is lost in flight, and is sent again after the key
+        // promotion.
         others.forEach(other -> script.cluster.network.slow(coordinator.name, other.name, 50 * MILLIS));
         AtomicReference<Outcome> outcome = script.begin(coordinator, key, "new", ConsistencyLevel.QUORUM);
         script.cluster.world.runForMillis(75);

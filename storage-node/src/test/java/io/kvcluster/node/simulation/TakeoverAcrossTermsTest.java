@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** An answer to a fence arrives after leadership has moved away and back. The simulations rarely produce this sequence. */
+/**
+ * A response to a fence request arrives after leadership has moved away and back. The simulations rarely produce this
+ * sequence.
+ */
 class TakeoverAcrossTermsTest {
     @Test
     void aTakeoverOfAnEarlierTermIsAbandoned() {
@@ -25,7 +28,7 @@ class TakeoverAcrossTermsTest {
     }
 
     private static List<String> valueAfterALateAnswer(GroupSettings settings) {
-        // With these quorums a takeover waits for all three replicas.
+        // With these quorums a key promotion waits for all three replicas.
         StrongScript strong = StrongScript.leaderless(3, 1, 3, NodeSetup.USUAL.with(settings));
         MoveScript script = strong.script;
         SimMachine first = strong.leader();

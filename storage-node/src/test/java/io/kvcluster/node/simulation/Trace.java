@@ -6,7 +6,10 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The story of a run: one line an event, with virtual time, who, and what. Costs nothing while nobody reads it. */
+/**
+ * The event log of a run. Each line has the virtual time, the source and the event. Lines are built only if tracing is
+ * enabled.
+ */
 final class Trace {
     private final boolean kept;
     private final LongSupplier nanos;

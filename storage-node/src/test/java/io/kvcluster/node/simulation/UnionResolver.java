@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/** Values are sets of names, and the union of two is what comes of them. Now and then it throws, as users' code may. */
+/** Merges sets of names into their union. It occasionally throws, as user code may. */
 final class UnionResolver implements ConflictResolver {
     static final String NAME = "union";
     private static final int ONE_THROWS_OF = 20;

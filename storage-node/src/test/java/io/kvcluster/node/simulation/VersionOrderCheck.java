@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Below quorum the order is that of the versions, whatever the clocks said. R + W > N in every ring, so a read sees every write
- * acknowledged before it, or a newer version. The last read, of all replicas, sees what was acknowledged at any level.
+ * Checks levels below quorum, where versions define the order of writes regardless of real time. Because R + W > N in
+ * every ring, a read must return every write acknowledged before it, or a newer version. The final read of all replicas
+ * must also reflect writes acknowledged at any level.
  */
 final class VersionOrderCheck implements KeyCheck {
     private final boolean everyDiskKept;

@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A version names one write of its key: no other write is answered with it, and no read shows another value under it. At register
- * levels a write has a greater one than each that ended before it began.
+ * Checks that a version identifies one write of its key: no other write is acknowledged with it, and no read returns
+ * another value for it. At linearizable levels, a write has a greater version than every write that completed before it
+ * began.
  */
 final class VersionsCheck implements KeyCheck {
     @Override

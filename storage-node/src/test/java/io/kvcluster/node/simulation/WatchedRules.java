@@ -16,7 +16,10 @@ import io.kvcluster.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** The rules given, with a line in the story for each record that a replica appends, and for its end. Changes nothing. */
+/**
+ * Wraps node components to trace each append and its result, and to record discarded replicas. It does not change their
+ * behaviour.
+ */
 final class WatchedRules implements NodeComponents {
     private static final int NAME = 8;
 
@@ -68,7 +71,7 @@ final class WatchedRules implements NodeComponents {
             public void markSuspect(int partition, Loop caller, Runnable durable) {
                 cluster.trace.say(machine.name, () -> "empties partition " + partition);
                 Ring ring = machine.ring();
-                // a store that joins has given away what it held
+                // a joining store has already drained its earlier data
                 machine.emptied |=
                         ring == null || !ring.joins(partition, store.identity().storeIdText());
                 records.markSuspect(partition, caller, durable);

@@ -10,11 +10,14 @@ import io.kvcluster.ring.Ring;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Sees every frame as it reaches a machine: tells the story, notes marks, and holds replicas to the epoch rule. */
+/**
+ * Observes every frame that reaches a machine. It writes trace lines, records marks and checks that replicas refuse
+ * stale epochs.
+ */
 final class Wire {
     private final SimCluster cluster;
 
-    /** Requests that reached a replica which already knew that their epoch is too old: none may be answered with OK. */
+    /** Requests whose epoch the receiving replica already knew to be stale. None of them may succeed. */
     private final Set<Stale> stale = new HashSet<>();
 
     private record Stale(long link, String asker, long id) {}

@@ -1,20 +1,20 @@
 /**
- * A whole cluster in one thread and in virtual time, drawn from one seed: production {@link io.kvcluster.node.NodeCore}s on
- * simulated machines and a simulated network, clients, an operator and faults.
- *
+ * Deterministic simulation of a whole cluster, in one thread and in virtual time. Production {@link
+ * io.kvcluster.node.NodeCore}s run on simulated machines and a simulated network, with clients, an operator and faults.
  * <ol>
- *   <li>{@code SimPlan}: what the seed decides before anything runs.
- *   <li>{@code SimCluster}: machines, network, processes. {@code SimMachine}: what crashes, pauses, loses power.
- *   <li>{@code Clients}, {@code SimOperator}, {@code Faults}: what happens to it, until the faults stop.
- *   <li>{@code Simulation}: runs these, lets the cluster converge, reads every key a last time.
- *   <li>{@code RecoverySimulation}: adds one of the {@code Disasters}; an {@code Administrator} confirms a forced recovery if the
- *       {@code Losses} justify it.
- *   <li>{@code ServiceCheck}: ends every run by reading and writing every key at every level.
- *   <li>{@code Checks}: decides; {@code Mark}: what a run has reached.
- *   <li>{@code SimRuns}: many seeds on all processors, or one with its trace.
+ * <li>{@code SimPlan} holds the parameters derived from the seed.
+ * <li>{@code SimCluster} holds the network and the machines. A {@code SimMachine} can crash, pause and lose power.
+ * <li>{@code Clients}, {@code SimOperator} and {@code Faults} generate load, ring changes and faults.
+ * <li>{@code Simulation} runs them, waits for the cluster to converge and reads every key a final time.
+ * <li>{@code RecoverySimulation} adds one of the {@code Disasters}. An {@code Administrator} confirms a forced recovery
+ * if the {@code Losses} justify it.
+ * <li>{@code ServiceCheck} ends every run by reading and writing every key at every level.
+ * <li>{@code Checks} validates the client history. {@code Mark} records which branches a run covered.
+ * <li>{@code SimRuns} runs many seeds in parallel, or replays one with its trace.
  * </ol>
  *
- * <p>Nothing here may depend on anything but the seed: no time, no chance, no order of hash tables.
+ * <p>A run must depend only on its seed. Do not use real time, unseeded randomness or the iteration order of hash
+ * tables.
  */
 @NullMarked
 package io.kvcluster.node.simulation;
