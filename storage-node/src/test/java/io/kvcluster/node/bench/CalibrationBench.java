@@ -11,7 +11,10 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Work that never changes: how fast this machine is now. Objects, a map, bytes that are copied and summed. */
+/**
+ * A fixed workload that measures the current speed of this machine. It allocates objects, fills a map, and copies and
+ * checksums bytes.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

@@ -12,7 +12,10 @@ import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.ScalarResult;
 
-/** CPU of the whole process by operation: its collector and its other threads count, waiting does not. */
+/**
+ * Reports the whole process's CPU time per operation. This includes the garbage collector and other threads, but not
+ * waiting.
+ */
 public final class CpuProfiler implements InternalProfiler {
     static final String LABEL = "cpu.norm";
 
@@ -33,7 +36,7 @@ public final class CpuProfiler implements InternalProfiler {
     public Collection<? extends Result<?>> afterIteration(
             BenchmarkParams benchmark, IterationParams iteration, IterationResult result) {
         double nanos = system.getProcessCpuTime() - before;
-        // the operations of the time that is measured, and those before and after it
+        // Includes the operations run just before and after the measured interval.
         double operations = (double) result.getMetadata().getAllOps();
         return List.of(new ScalarResult(LABEL, nanos / operations, "ns/op", AggregationPolicy.AVG));
     }

@@ -18,20 +18,22 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
- * CPU and allocations per operation beside those of a committed file ("make bench-regression"). A machine is faster or slower than
- * another, and than itself an hour ago; so CPU is compared as a multiple of {@link CalibrationBench} in the same run. Ends with 1 when
- * something costs more than it did: {@code Regression FILE}; {@code Regression FILE write} keeps what it finds.
+ * Compares CPU time and allocation per operation with a committed baseline file ("make bench-regression"). Speed varies
+ * between machines and over time, so CPU time is normalized by {@link CalibrationBench} from the same run.
+ *
+ * <p>{@code Regression FILE} exits with status 1 on a regression. {@code Regression FILE write} saves the results as
+ * the new baseline.
  */
 public final class Regression {
     private static final double MORE_CPU = 1.4;
     private static final double MORE_BYTES = 1.1;
-    /** Below that a change of bytes is the measurement's. */
+    /** Allocation differences below this number of bytes are measurement noise. */
     private static final double SOME_BYTES = 32;
 
     private static final String CALIBRATION = CalibrationBench.class.getSimpleName() + ".calibration";
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
-    /** What an operation costs. */
+    /** The cost of one operation. */
     record Cost(double cpuMicros, double allocatedBytes) {}
 
     private Regression() {}
@@ -77,7 +79,7 @@ public final class Regression {
         return costs;
     }
 
-    /** The median: an iteration in which the machine did something else says nothing of the code. */
+    /** Returns the median, which ignores iterations disturbed by other activity on the machine. */
     private static double secondary(RunResult result, String label) {
         return result.getSecondaryResults().get(label).getStatistics().getPercentile(50);
     }
@@ -86,7 +88,10 @@ public final class Regression {
         return (double) Math.round(value * parts) / parts;
     }
 
-    /** False when something costs more than it did. A benchmark that only one side knows is named. */
+    /**
+     * Prints the comparison. Returns false if a benchmark regressed or a baseline benchmark was not measured. New
+     * benchmarks are only listed.
+     */
     static boolean compare(Map<String, Cost> before, Map<String, Cost> now) {
         double speed =
                 now.get(CALIBRATION).cpuMicros() / before.get(CALIBRATION).cpuMicros();
@@ -115,7 +120,7 @@ public final class Regression {
         return good;
     }
 
-    /** @param speed how much slower this machine is than the one of the file */
+    /** @param speed calibration CPU time on this machine divided by that of the baseline */
     static String verdict(Cost was, Cost is, double speed) {
         if (was == null) {
             return "new";

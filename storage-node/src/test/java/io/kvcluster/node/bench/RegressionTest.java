@@ -6,7 +6,7 @@ import io.kvcluster.node.bench.Regression.Cost;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What the comparison makes of figures, whatever they are. */
+/** Tests the baseline comparison with synthetic figures. */
 class RegressionTest {
     private static final String CALIBRATION = "CalibrationBench.calibration";
 

@@ -9,7 +9,10 @@ import io.kvcluster.node.storage.Store;
 import java.util.List;
 import java.util.Optional;
 
-/** A seeded fault: takes everything for repaired, so that tombstones go as soon as somebody looks. */
+/**
+ * An injected fault: treats every partition as fully repaired, so that a timer collects tombstones without waiting for
+ * repair.
+ */
 public final class ForgetsByTimer extends RecordsAround {
     private static final long TIMER_NANOS = 200_000_000;
     private static final int ROWS = 1_000;
@@ -31,7 +34,7 @@ public final class ForgetsByTimer extends RecordsAround {
         super(store);
     }
 
-    /** Somebody looks, again and again. */
+    /** Runs tombstone collection periodically on each replica. */
     public static void collectForEver(List<RepairableReplica> sides) {
         sides.forEach(side -> side.loop().post(() -> collectAgain(side)));
     }
@@ -48,7 +51,7 @@ public final class ForgetsByTimer extends RecordsAround {
 
     @Override
     public void markSuspect(int partition, Loop caller, Runnable durable) {
-        // with the watermark of this fault every replica looks passed
+        // Ignored, because the faulty watermark makes every replica appear to have fallen behind.
         caller.post(() -> {});
     }
 }

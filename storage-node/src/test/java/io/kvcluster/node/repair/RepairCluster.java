@@ -43,7 +43,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Whole nodes, as they ship, on one virtual-time queue: made for scripts in which nodes go away and come back. One seed, one run. */
+/**
+ * A cluster of production nodes in virtual time, for scripted tests that stop and restart nodes. The seed determines
+ * the run.
+ */
 final class RepairCluster {
     static final int PARTITIONS = 8;
     private static final int SEGMENT = 64 << 10;
@@ -64,7 +67,7 @@ final class RepairCluster {
         IntStream.range(0, size).forEach(i -> machines.add(new Machine("node-" + i)));
     }
 
-    /** Boots all and gives them their first ring. */
+    /** Boots all nodes and installs the initial ring. */
     RepairCluster start() {
         machines.forEach(Machine::boot);
         List<RingChange.NewMember> members = machines.stream()
@@ -89,7 +92,7 @@ final class RepairCluster {
         machines.forEach(machine -> machine.core().keeper().offer(made.table(), "the test", decision -> {}));
         world.runUntil(
                 "all nodes see each other", 10_000, () -> machines.stream().allMatch(this::seesAll));
-        world.runForMillis(5_000); // links that both sides dialled are settled
+        world.runForMillis(5_000); // Lets duplicate connections, dialled from both sides, settle.
         return this;
     }
 
@@ -99,7 +102,7 @@ final class RepairCluster {
                 && machines.stream().allMatch(other -> machine.core.peers().isUp(other.storeId()));
     }
 
-    /** A disk, a clock, and the process on it. */
+    /** A simulated machine with a disk, a clock and one node process. */
     final class Machine {
         final String name;
         final SimClock clock = new SimClock(world);
@@ -173,7 +176,7 @@ final class RepairCluster {
             return storeId;
         }
 
-        /** kill -9: what was written stays. */
+        /** Simulates kill -9. Written data stays on the disk. */
         void kill() {
             core = null;
             loops.forEach(SimLoop::kill);
@@ -189,13 +192,15 @@ final class RepairCluster {
                     .toList();
         }
 
-        /** As published each second. */
+        /** Returns the store's key count, after waiting for the report that is published once per second. */
         long keys() {
             world.runForMillis(1_500);
             return core().store().report().keys();
         }
 
-        /** What the node itself answers at level local; empty for nothing. */
+        /**
+         * Reads the key at level local. Returns empty if the key is absent, or the outcome as text if the read fails.
+         */
         Optional<String> local(String key) {
             Outcome outcome =
                     run(this, new Command.Get(Key.of(key), RequestContexts.of(ConsistencyLevel.LOCAL, deadline())));
@@ -211,7 +216,7 @@ final class RepairCluster {
         return world.nanos() + 1_000_000_000;
     }
 
-    /** Runs one command to its end. */
+    /** Runs one command to completion. */
     Outcome run(Machine at, Command command) {
         Outcome[] got = new Outcome[1];
         at.core().handler().handle(command, outcome -> got[0] = outcome);
@@ -227,7 +232,11 @@ final class RepairCluster {
         return run(at, new Command.Delete(Key.of(key), new byte[0], RequestContexts.of(level, deadline())));
     }
 
-    /** Puts many keys, a few at a time. @return bytes of keys and values */
+    /**
+     * Writes the keys in batches of 50.
+     *
+     * @return total size of the keys and values in bytes
+     */
     long load(Machine at, String prefix, int from, int to, int valueBytes) {
         int[] ended = new int[1];
         long bytes = 0;
@@ -263,7 +272,7 @@ final class RepairCluster {
         return machines.get(number);
     }
 
-    /** While the process is down, a bit of a sealed segment turns, and the file is gone that says which keys it has. */
+    /** Flips a bit in the oldest sealed segment and deletes that segment's index file. The process must be down. */
     void damage(Machine machine) {
         String sealed = segments(machine).getFirst();
         machine.disk.flip(sealed, 20_000, 3);
@@ -274,7 +283,7 @@ final class RepairCluster {
         }
     }
 
-    /** Oldest first. */
+    /** Returns the segment paths, oldest first. */
     List<String> segments(Machine machine) {
         return machine.disk.list("log").stream()
                 .filter(name -> name.endsWith(".seg"))
@@ -293,7 +302,7 @@ final class RepairCluster {
         world.runUntil("replicas are equal", withinMillis, this::equal);
     }
 
-    // --- the parts of a world
+    // --- simulated environment and listeners ---
 
     private final class MachineEnvironment implements Environment {
         private final Machine machine;
@@ -358,7 +367,7 @@ final class RepairCluster {
         }
     }
 
-    /** What repair told, over all nodes and lives. */
+    /** Counts repair events across all nodes and restarts. */
     static final class Counts implements RepairEvents {
         final Map<SessionOutcome, Integer> exchanges = new TreeMap<>();
         int hintsStored;

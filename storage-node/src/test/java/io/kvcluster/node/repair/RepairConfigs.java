@@ -3,7 +3,10 @@ package io.kvcluster.node.repair;
 import java.time.Duration;
 
 final class RepairConfigs {
-    /** Exchanges only where something is known to differ, or long ago; covers what is a second old. */
+    /**
+     * Runs a repair session only if replicas are known to differ or the last session was long ago. A session covers
+     * writes that are at least one second old.
+     */
     static final RepairConfig QUICK = with(Duration.ofMinutes(10), Duration.ofHours(3));
 
     private RepairConfigs() {}
@@ -16,7 +19,7 @@ final class RepairConfigs {
         return of(Duration.ofMinutes(10), Duration.ofHours(3), 64L << 20, bytesPerSecond);
     }
 
-    /** Exchanges and hints move so much. */
+    /** Limits repair sessions and hint delivery to the given rate. */
     static RepairConfig slow(long bytesPerSecond) {
         return of(Duration.ofMinutes(10), Duration.ofHours(3), bytesPerSecond, 64L << 20);
     }

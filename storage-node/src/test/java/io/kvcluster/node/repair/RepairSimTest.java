@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Whole nodes on virtual time: what a replica missed it gets, and little else travels. */
+/** Runs complete nodes in virtual time. Repair delivers the writes that a replica missed and transfers little else. */
 class RepairSimTest {
     private static final HintBounds NO_HINTS = new HintBounds(1, 1, 1, 1);
 
@@ -27,7 +27,8 @@ class RepairSimTest {
         Machine away = cluster.machine(2);
         cluster.load(cluster.machine(0), "before-", 0, 100, 256);
         cluster.untilEqual(20_000);
-        cluster.world.runForMillis(1_000); // what it acknowledged has arrived: only what comes now is missed
+        // Lets acknowledged writes reach the node, so that it misses only the writes below.
+        cluster.world.runForMillis(1_000);
         away.kill();
         cluster.load(cluster.machine(0), "missed-", 0, 100, 256);
         cluster.world.runForMillis(3_000);
@@ -61,7 +62,7 @@ class RepairSimTest {
         assertThat(cluster.counts.exchanges).containsKey(SessionOutcome.REPAIRED);
     }
 
-    /** Writes at strong wait for such a copy. */
+    /** Writes at level strong wait for this state transfer. */
     @Test
     void theExchangeThatAGroupWaitsForComesFirst() {
         assertThat(nanosUntilTheLastPartitionIsEqual(true)).isLessThan(nanosUntilTheLastPartitionIsEqual(false) / 2);
@@ -77,7 +78,7 @@ class RepairSimTest {
         cluster.load(cluster.machine(0), "missed-", 0, 800, 1_024);
         away.boot();
         long began = cluster.world.nanos();
-        cluster.world.runForMillis(150); // it follows the ring, and has no links yet
+        cluster.world.runForMillis(150); // The node has loaded the ring but has no peer connections yet.
         int last = RepairCluster.PARTITIONS - 1;
         if (wanted) {
             away.core().repair().requestStateTransfer(last, cluster.machine(0).storeId());
@@ -89,7 +90,10 @@ class RepairSimTest {
         return cluster.world.nanos() - began;
     }
 
-    /** Hints of two coordinators, both beyond their bound, and the exchanges that make up for the rest bring the same records. */
+    /**
+     * Both coordinators exceed their hint limit, so repair sessions must deliver the rest. Hints and sessions can then
+     * carry the same records.
+     */
     @Test
     void hintsAndExchangesThatRunSideBySideMoveLittleTwice() {
         RepairCluster cluster = new RepairCluster(16, 3);
@@ -111,7 +115,7 @@ class RepairSimTest {
         cluster.world.runUntil("no hint is left", 60_000, () -> hints(cluster) == 0);
         assertThat(cluster.counts.hintsReplayed).isEqualTo(800);
         assertThat((double) (cluster.counts.bytes - bytesBefore) / missed)
-                .as("bytes moved of bytes missed")
+                .as("ratio of transferred bytes to missed bytes")
                 .isLessThanOrEqualTo(1.3);
     }
 
@@ -130,7 +134,7 @@ class RepairSimTest {
         assertThat(away.keys()).isEqualTo(50);
     }
 
-    /** Nobody restarts, so that nothing but the hints tells what was missed. */
+    /** No node restarts, so the hints are the only record of the missed writes. */
     @Test
     void aHintThatIsDroppedIsNoticed() {
         assertThat(equalAfterAPartition(NodeComponents.PRODUCTION)).isTrue();
@@ -187,7 +191,7 @@ class RepairSimTest {
         assertThat(cluster.machine(2).local("ghost")).as("the delete is undone").contains("alive");
     }
 
-    /** A key that all have is deleted while one is away for a minute. */
+    /** Writes a key to all replicas, then deletes it while one replica is down for a minute. */
     private static RepairCluster deletedWhileAway(NodeComponents rules) {
         RepairCluster cluster = new RepairCluster(6, 3);
         cluster.rules = rules;
@@ -265,7 +269,7 @@ class RepairSimTest {
         assertThat(damaged.local("key")).contains("x".repeat(9_000));
     }
 
-    /** A byte of each copy of the value of thousands of x on its disk. */
+    /** Corrupts the long value of x characters in every segment of the machine that contains it. */
     private static void damageLongValue(RepairCluster cluster, Machine machine) {
         for (String segment : cluster.segments(machine)) {
             int at = new String(machine.disk.content(segment), StandardCharsets.ISO_8859_1).indexOf("x".repeat(100));
@@ -275,7 +279,10 @@ class RepairSimTest {
         }
     }
 
-    /** Written at level local while the others were away, then damaged: it is lost, and nobody else waits for it for ever. */
+    /**
+     * The record is written at level local while the other nodes are down, and is then corrupted. Repair must report it
+     * as lost instead of waiting for it indefinitely.
+     */
     @Test
     void aDamagedRecordThatNobodyElseHasIsGivenUpAndToldAsAPossibleLoss() {
         RepairCluster cluster = new RepairCluster(17, 3);
@@ -290,7 +297,9 @@ class RepairSimTest {
         damageLongValue(cluster, damaged);
         assertThat(damaged.local("key").orElseThrow()).startsWith("NotApplied");
         cluster.world.runForMillis(20_000);
-        assertThat(cluster.counts.damagedLost).as("who is away may have it").isZero();
+        assertThat(cluster.counts.damagedLost)
+                .as("a node that is down may have the record")
+                .isZero();
 
         cluster.machine(0).boot();
         cluster.machine(1).boot();
@@ -304,7 +313,7 @@ class RepairSimTest {
         assertThat(cluster.machine(0).local("key")).contains("y");
     }
 
-    /** What the cache shows may be right while the disk is not. */
+    /** The cache can hold an intact record while the disk does not. */
     @Test
     void aFullRepairReadsEverythingBackAndHasFetchedWhatIsDamaged() {
         RepairCluster cluster = new RepairCluster(12, 3).start();
@@ -315,7 +324,9 @@ class RepairSimTest {
         damaged.disk.flip(segment, 20_000, 3);
         damaged.disk.flip(segment, 30_000, 3);
         cluster.world.runForMillis(5_000);
-        assertThat(cluster.counts.corruptRepaired).as("nobody has met it").isZero();
+        assertThat(cluster.counts.corruptRepaired)
+                .as("no read has found the damage yet")
+                .isZero();
 
         damaged.core().repair().repairNow(partition -> true, true);
         cluster.world.runUntil("it is written again", 20_000, () -> cluster.counts.corruptRepaired == 2);
@@ -328,10 +339,15 @@ class RepairSimTest {
 
         damaged.core().repair().repairNow(partition -> true, true);
         cluster.world.runUntil("all is read again", 20_000, () -> cluster.counts.scrubbed == 600);
-        assertThat(cluster.counts.scrubbedDamaged).as("and is whole").isEqualTo(2);
+        assertThat(cluster.counts.scrubbedDamaged)
+                .as("the second scrub finds no new damage")
+                .isEqualTo(2);
     }
 
-    /** Most of what is held is damaged and nobody can give it: what was found stays bounded, and is fetched when somebody is back. */
+    /**
+     * Most records are damaged and no peer is up to supply them. The set of known damaged keys stays bounded, and they
+     * are fetched when the peers return.
+     */
     @Test
     void aFullRepairFindsNoMoreThanItCanRemember() {
         RepairCluster cluster = new RepairCluster(13, 3).start();
@@ -429,7 +445,7 @@ class RepairSimTest {
         cluster.world.runForMillis(10_000);
         cluster.delete(cluster.machine(0), "ghost", ConsistencyLevel.QUORUM);
         cluster.world.runForMillis(10_000);
-        // as after a time in which the ring did not name the store: the others need not wait for it
+        // Advances the other replicas' watermarks without this store, as happens while a store is not in the ring.
         for (Machine machine : java.util.List.of(cluster.machine(0), cluster.machine(1))) {
             for (var replica : machine.core().replicas()) {
                 replica.repair().loop().post(() -> {

@@ -39,7 +39,7 @@ class PartitionReplicaTest {
     private static final Actor OTHER = new Actor(2, 1);
     private static final Actor THIRD = new Actor(3, 1);
 
-    /** Tasks run when the test says so: between a post and its run lies an fsync. */
+    /** Runs tasks only on demand, so that the time between posting and running a task can represent an fsync. */
     private static final class SteppedLoop implements Loop {
         final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
@@ -470,7 +470,10 @@ class PartitionReplicaTest {
         assertThat(read().heard).containsExactly("values c");
     }
 
-    /** Others hold the first write and acknowledged it; what this store stamps next covers all its own earlier stamps. */
+    /**
+     * Other replicas hold the first write and have acknowledged it. The context of this store's next write covers all
+     * its earlier timestamps, so that write must include the refused value.
+     */
     @Test
     void aStampedVersionThatTheDiskRefusedComesWithTheNextOne() {
         policy = ConflictPolicy.SIBLINGS;
@@ -523,7 +526,7 @@ class PartitionReplicaTest {
         assertThat(put("one too many", Context.EMPTY).heard).containsExactly("DISK_FULL");
     }
 
-    /** Store 1 joins partition 0 by a move that began in the ring's epoch. */
+    /** Returns a ring in which store 1 joins partition 0 through a move that began in the given epoch. */
     private static Ring joining(long epoch) {
         Ring settled = ring(epoch);
         return Ring.require(RingChange.withHash(settled.table().toBuilder()
@@ -560,7 +563,9 @@ class PartitionReplicaTest {
         Told read = new Told();
         replica.read(KEY, 2, Integer.MAX_VALUE, read);
         loop.runAll();
-        assertThat(read.heard).as("it acknowledges, and answers nothing").containsExactly("CANNOT_SAY");
+        assertThat(read.heard)
+                .as("a joining replica accepts writes but serves no reads")
+                .containsExactly("CANNOT_SAY");
     }
 
     @Test
@@ -624,12 +629,14 @@ class PartitionReplicaTest {
         assertThat(told.heard).containsExactly("digest", "values a");
     }
 
-    // --- what repair adds
+    // --- repair ---
 
     private void promise(long upTo) {
         List<Long> promises = new ArrayList<>();
         replica.repair().promise(upTo, promises::add);
-        assertThat(promises).as("not before no restart can take it back").isEmpty();
+        assertThat(promises)
+                .as("a promise is made only when it would survive a restart")
+                .isEmpty();
         pastWaiting.forEach(Runnable::run);
         pastWaiting.clear();
         assertThat(promises).containsExactly(upTo);
@@ -682,7 +689,9 @@ class PartitionReplicaTest {
         assertThat(read().heard).containsExactly("values a");
         repaired(10);
         assertThat(merge(record(9, "late")).heard).containsExactly("durable");
-        assertThat(read().heard).as("covered by what may be collected").containsExactly("values a");
+        assertThat(read().heard)
+                .as("a collected tombstone may have covered the record")
+                .containsExactly("values a");
         assertThat(merge(record(11, "b")).heard).containsExactly("durable");
         assertThat(read().heard).containsExactly("values b");
     }
@@ -698,12 +707,17 @@ class PartitionReplicaTest {
     void ofAStoreThatWasGivenUpOnlyWhatLiesAboveEveryPromiseIsTaken() {
         promise(10);
         assertThat(mergeGivenUp(record(10, "late")).heard).containsExactly("durable");
-        assertThat(read().heard).as("another's watermark may cover it already").containsExactly("nothing");
+        assertThat(read().heard)
+                .as("another replica's watermark may already cover the record")
+                .containsExactly("nothing");
         assertThat(mergeGivenUp(record(11, "a")).heard).containsExactly("durable");
         assertThat(read().heard).containsExactly("values a");
     }
 
-    /** Its context covers the older of its two: taken without that one, it would say everywhere that it was replaced. */
+    /**
+     * The record's context covers both siblings. Merging it without the older sibling would mark that sibling as
+     * superseded on every replica.
+     */
     @Test
     void ofTwoSiblingsOfAStoreThatWasGivenUpNeitherIsTakenWhenOneCountsAsDeleted() {
         policy = ConflictPolicy.SIBLINGS;
@@ -714,7 +728,7 @@ class PartitionReplicaTest {
         assertThat(read().heard).containsExactly("nothing");
     }
 
-    /** What it replaced may be all that the others have of the key. */
+    /** The superseded value may be the only version of the key that the other replicas have. */
     @Test
     void whatAStoreThatWasGivenUpReplacedStaysWhenItsOwnCountsAsDeleted() {
         KeyRecord held = record(5, "kept");
@@ -730,7 +744,10 @@ class PartitionReplicaTest {
         assertThat(read().heard).containsExactly("values kept");
     }
 
-    /** The key was given back to its quorums and collected meanwhile; the context of the later write covers all stamps of its actor. */
+    /**
+     * The key has since been released from its Raft group and collected. The context of the later write covers all
+     * earlier timestamps of its actor.
+     */
     @Test
     void whatAGroupDecidedOnceIsNotTakenFromAStoreThatWasGivenUp() {
         write(record(12, "later"), 1);
@@ -822,7 +839,7 @@ class PartitionReplicaTest {
         assertThat(replica.repair().digest(KEY)).as("no resurrection").isZero();
     }
 
-    /** As if what is durably held could not be read. */
+    /** Restores the key as if its durable record were unreadable, and returns the listener's events. */
     private List<String> restore(KeyRecord found, long lostUpTo) {
         List<String> heard = new ArrayList<>();
         replica.repair().restore(KEY, found, lostUpTo, 1, new RestoreListener() {
@@ -841,7 +858,7 @@ class PartitionReplicaTest {
                 heard.add(why.name());
             }
         });
-        assertThat(heard).as("nothing is told before it is durable").doesNotContain("restored", "lost");
+        assertThat(heard).as("no result is reported before it is durable").doesNotContain("restored", "lost");
         loop.runAll();
         return heard;
     }
@@ -859,7 +876,9 @@ class PartitionReplicaTest {
         write(record(9, "new"), 1);
         loop.runAll();
         assertThat(restore(record(5, "old"), 0)).containsExactly("CANNOT_SAY");
-        assertThat(restore(record(5, "old"), 8)).as("9 may still come").containsExactly("CANNOT_SAY");
+        assertThat(restore(record(5, "old"), 8))
+                .as("version 9 may still arrive")
+                .containsExactly("CANNOT_SAY");
         assertThat(replica.repair().digest(KEY)).isEqualTo(record(9, "new").digest());
     }
 
@@ -878,16 +897,14 @@ class PartitionReplicaTest {
         assertThat(read.heard).containsExactly("values b,a");
     }
 
-    /** ADR 18: a hint may still hold the dot; the context of a later stamp would cover it. */
+    /** ADR 18: a hint may still hold the lost dot, and the context of a later write by this store would cover it. */
     @Test
     void whoGaveUpItsOwnDotStampsNothingOnTheKeyUntilItIsGivenBack() {
         policy = ConflictPolicy.SIBLINGS;
         Told first = put("a", Context.EMPTY);
         loop.runAll();
         assertThat(restore(KeyRecord.EMPTY, first.stamped.greatestHlc())).containsExactly("lost");
-        assertThat(replica.repair().digest(KEY))
-                .as("as if it had never been here")
-                .isZero();
+        assertThat(replica.repair().digest(KEY)).as("the key is absent").isZero();
         assertThat(store.stampsForgotten()).isTrue();
         Told refused = put("b", Context.EMPTY);
         loop.runAll();
@@ -896,7 +913,7 @@ class PartitionReplicaTest {
         assertThat(merge(first.stamped).heard).containsExactly("durable");
         Told again = put("b", Context.EMPTY);
         loop.runAll();
-        assertThat(again.stamped.siblings()).as("what came back is kept").hasSize(2);
+        assertThat(again.stamped.siblings()).as("the recovered sibling is kept").hasSize(2);
     }
 
     @Test
@@ -907,7 +924,9 @@ class PartitionReplicaTest {
         Told read = read();
         loop.runAll();
         assertThat(read.heard).containsExactly("values old");
-        assertThat(store.stampsForgotten()).as("it was another's").isFalse();
+        assertThat(store.stampsForgotten())
+                .as("the lost dot belonged to another store")
+                .isFalse();
         assertThat(put("own", Context.EMPTY).heard).contains("stamped");
     }
 

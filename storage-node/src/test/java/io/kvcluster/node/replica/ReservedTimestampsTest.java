@@ -111,7 +111,7 @@ class ReservedTimestampsTest {
         stamps.whenPast(expiry, () -> heard.add("past with " + (store.reservedHlc > expiry)));
         assertThat(heard).isEmpty();
         assertThat(observed)
-                .as("at once, so that no frame from now on says less")
+                .as("the clock advances immediately, so no later frame carries a lower timestamp")
                 .isEqualTo(expiry);
         runAll();
         assertThat(heard).containsExactly("past with true");
@@ -144,7 +144,9 @@ class ReservedTimestampsTest {
         long ofTheOther = Hlc.of(1_200, 0);
         given = ofTheOther;
         assertThat(stamps.next(0).orElseThrow().hlc()).isLessThan(ofTheOther);
-        assertThat(stamps.now()).as("but time goes on for all").isEqualTo(ofTheOther);
+        assertThat(stamps.now())
+                .as("the current time includes other loops' timestamps")
+                .isEqualTo(ofTheOther);
         observed = ofTheOther;
         assertThat(stamps.next(0).orElseThrow().hlc()).isGreaterThan(ofTheOther);
     }

@@ -35,7 +35,9 @@ class TimestampSuffixTest {
         ring = withIndex(1);
         assertThat(ending.current()).hasValue(1);
         ring = withIndex(1_023);
-        assertThat(ending.current()).as("given up, and joined anew").hasValue(1_023);
+        assertThat(ending.current())
+                .as("replaced and rejoined with a new index")
+                .hasValue(1_023);
         ring = withIndex(3 * 1_024 + 7);
         assertThat(ending.current()).hasValue(7);
     }

@@ -19,9 +19,10 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * One directory through many lives under compaction: hot and cold keys are written, deleted and collected, partitions dropped, hints
- * kept and given up, and the process ends in order, by a kill, or by a power cut at any I/O call. After each start the store is
- * compared with what was promised: nothing lost, nothing that was deleted is back.
+ * Runs one data directory through many restarts while compaction is active. The workload writes, deletes and collects
+ * hot and cold keys, drops partitions, and stores and acknowledges hints. Each process stops by graceful shutdown, by a
+ * kill, or by a power cut at a random I/O call. After each start the store is checked against a model: no acknowledged
+ * write is lost and no deleted value reappears.
  */
 final class CompactionRun {
     private static final int HOT = 6;
@@ -40,13 +41,16 @@ final class CompactionRun {
     private final Map<Integer, History> histories = new HashMap<>();
     private final Map<Long, Shelf> shelves = new HashMap<>();
 
-    /** Versions of one key ascend; each is a value or a tombstone. */
+    /** The model of one key. Versions ascend, and each is a value or a tombstone. */
     private static final class History {
         private int issued;
         private int acknowledged;
-        /** Absent is right when this is at least what was acknowledged. */
+        /**
+         * Highest version that may have been collected or dropped. The key may be absent if this is at least the
+         * acknowledged version.
+         */
         private int mayBeGone;
-        /** Up to this everything was dropped for certain. */
+        /** Highest version that a durable partition drop removed. */
         private int gone;
 
         private final TreeSet<Integer> tombstones = new TreeSet<>();
@@ -80,7 +84,7 @@ final class CompactionRun {
         return segmentsRemoved;
     }
 
-    /** What was broken within so many lives. */
+    /** Runs up to {@code maxLives} processes in sequence and returns the first violation, if any. */
     Optional<String> until(int maxLives) {
         try {
             while (lives < maxLives) {
@@ -121,7 +125,10 @@ final class CompactionRun {
         segmentsRemoved += lastRemoved;
     }
 
-    /** Segments that stay mostly live: what is deleted of them later is hidden there for long. */
+    /**
+     * Writes the cold keys in the first process. Their segments stay mostly live, so a cold value that is deleted later
+     * remains on disk for a long time.
+     */
     private void load() {
         for (int key = HOT; lives == 0 && key < KEYS; key++) {
             write(key, false);
@@ -188,7 +195,7 @@ final class CompactionRun {
         }
     }
 
-    /** Forgets the key if what it holds is a tombstone. */
+    /** Removes the key from the index if its current record is a tombstone. */
     private void collect(int key) {
         History history = of(key);
         node.on(partition(key), () -> {
@@ -248,7 +255,7 @@ final class CompactionRun {
                         () -> shelf.kept.headMap(upTo, true).clear());
     }
 
-    // --- what was promised ---
+    // --- checks against the model ---
 
     private void check() {
         for (int key = 0; key < KEYS; key++) {

@@ -37,11 +37,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A data directory that the release of commit cf8dbb8 wrote opens whole: every kind of entry, some of them written again by compaction, hints,
- * watermarks, a copy that was begun. {@code earlier/WriteStore.java} made it; what it wrote is known here.
+ * A data directory written by the release of commit cf8dbb8 opens without data loss. It contains every entry type,
+ * entries relocated by compaction, hints, watermarks and the copy epoch of a started move. {@code
+ * earlier/WriteStore.java} generated it, and this test repeats the expected contents.
  */
 class EarlierStoreTest {
-    /** Keys are in the first eight, the last one was dropped. */
+    /** The keys are in the first eight partitions. The ninth was dropped. */
     private static final int PARTITIONS = 9;
 
     private static final int KEYS = 160;
@@ -170,7 +171,7 @@ class EarlierStoreTest {
                 .hints().stream().map(hint -> RecordCodec.decode(hint.record())).toList();
     }
 
-    /** By key mod 4: a value, a delete, a value that expires, two siblings. */
+    /** Returns the expected record. {@code key % 4} selects a value, a tombstone, an expiring value or two siblings. */
     private static KeyRecord record(int key, int version) {
         Dot dot = new Dot(10_000L * (version + 1) + key, ONE);
         byte[] value = (key + "/" + version + " " + "x".repeat(300)).getBytes();

@@ -10,7 +10,7 @@ import io.kvcluster.node.storage.log.StoreException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A key leaves the index only while its record is the one that was collected. */
+/** {@code removeFromIndex} removes a key only if the index still points to the collected record. */
 class ForgetTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(5));
 

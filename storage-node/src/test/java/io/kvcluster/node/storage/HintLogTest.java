@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Hints outlive restarts and crashes, keep their order, end as a prefix, and are bounded. */
+/** Hints survive restarts and crashes, keep their order, are acknowledged as a prefix and respect their limits. */
 class HintLogTest {
     private static final long A = 0xaaaa_0000_0000_0001L;
     private static final long B = 0xbbbb_0000_0000_0002L;

@@ -29,12 +29,15 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Indexes that misbehave: they throw, do not open, or never stop opening. The log goes on and a new index follows. */
+/**
+ * Recovery from an index that throws, fails to open or hangs while opening. The log keeps running and the index is
+ * rebuilt.
+ */
 class IndexRecoveryTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(13));
     private final Moody moody = new Moody(disk);
 
-    /** Indexes on the heap that pretend to outlive the process and fail as the test tells them. */
+    /** Creates heap indexes that simulate persistence across restarts and fail on demand. */
     private static final class Moody implements IndexFactory {
         private final SimulatedDisk disk;
         private final List<String> created = new ArrayList<>();
@@ -159,7 +162,9 @@ class IndexRecoveryTest {
             node.store.append(0, Key.of("refused"), new byte[0], new byte[0], 1, onTheirWay::add);
             assertThat(onTheirWay).containsExactly(new AppendResult.Refused(Refusal.RECOVERING));
         });
-        assertThat(node.value(1, "key-1")).as("the other loop's index is well").isEqualTo(SimulatedStore.value(1));
+        assertThat(node.value(1, "key-1"))
+                .as("the other loop's index is intact")
+                .isEqualTo(SimulatedStore.value(1));
 
         seconds(node, 3);
         node.awaitReady();
@@ -236,14 +241,16 @@ class IndexRecoveryTest {
         restart();
 
         SimulatedStore again = SimulatedStore.ready(disk, moody);
-        assertThat(again.environment.clock().nanos()).as("no limit had to pass").isZero();
+        assertThat(again.environment.clock().nanos())
+                .as("startup did not wait for the open timeout")
+                .isZero();
         assertThat(again.value(0, "a")).isEqualTo("1");
         assertThat(again.value(1, "b")).isEqualTo("2");
         assertThat(again.store.report().indexRebuilds()).isZero();
         assertThat(again.store.report().keys()).isEqualTo(2);
         seconds(again, 60);
         assertThat(again.value(0, "a"))
-                .as("the limit that passes later changes nothing")
+                .as("the open timeout has no effect once the index is open")
                 .isEqualTo("1");
         assertThat(again.store.report().indexRebuilds()).isZero();
     }
@@ -293,7 +300,7 @@ class IndexRecoveryTest {
         Listening listening = new Listening(partition -> suspected.add(disk.exists(SuspectPartitions.NAME)));
 
         SimulatedStore again = SimulatedStore.opening(disk, listening);
-        // Without its files worker, nobody but the rebuild reads the segment.
+        // With the log-files worker stopped, only the index rebuild reads the segment.
         again.environment.stopWorkers("log-files");
         again.awaitReady();
 
@@ -315,7 +322,7 @@ class IndexRecoveryTest {
                 .containsExactly("1 of 3 segments read, 0 s left");
     }
 
-    /** Keeps what it hears. */
+    /** Records recovery progress and forwards partition availability to a callback. */
     private static final class Listening implements StoreListener {
         private final List<RecoveryProgress> progress = new ArrayList<>();
         private final IntConsumer available;

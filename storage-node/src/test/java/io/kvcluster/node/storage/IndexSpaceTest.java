@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Indexes of two loops whose files need space on a disk that has little. */
+/** The index files of two event loops on a nearly full disk. */
 class IndexSpaceTest {
     private static final int FIRST_BYTES = 16 << 10;
     private static final int GROWTH_BYTES = 4 << 10;
@@ -32,7 +32,7 @@ class IndexSpaceTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(17));
     private boolean damaged;
 
-    /** On the heap, with a file that grows as one in files would. */
+    /** Creates heap indexes that each have a growing file, to use disk space like a file-based index. */
     private final class InFiles implements IndexFactory {
         @Override
         public boolean isPersistent() {

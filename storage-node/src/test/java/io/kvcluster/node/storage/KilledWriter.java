@@ -17,8 +17,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 
 /**
- * The process that is killed: {@code KilledWriter DIRECTORY FIRST_VERSION}. Writes ever greater versions of a few keys and says on
- * its standard output, for each that was acknowledged, "KEY VERSION"; a line is complete or was not said.
+ * The child process that {@link StoreKillTest} kills: {@code KilledWriter DIRECTORY FIRST_VERSION}. It writes
+ * increasing versions of a few keys and prints "KEY VERSION" to standard output for each acknowledged write. Each line
+ * is printed completely or not at all.
  */
 final class KilledWriter {
     static final int PARTITIONS = 8;
@@ -69,7 +70,7 @@ final class KilledWriter {
         }
     }
 
-    /** Loops say at the same time; PrintStream writes each text whole. */
+    /** Called concurrently by both loops. PrintStream does not interleave the text of separate calls. */
     private static void say(PrintStream out, String line) {
         out.print(line);
         out.flush();

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The table against a map of the JDK. */
+/** Compares {@link LocationTable} with a {@link HashMap}. */
 class LocationTableTest {
     @Test
     void behavesAsAMap() {
@@ -16,7 +16,7 @@ class LocationTableTest {
             LocationTable table = new LocationTable();
             Map<Long, Long> twin = new HashMap<>();
             for (int step = 0; step < 50_000; step++) {
-                // as places in a log: close together, in a few segments
+                // Keys resemble log locations: close together, in a few segments.
                 long key = (long) (1 + random.nextInt(3)) << 32 | 8L * random.nextInt(keys);
                 if (random.nextInt(5) < 3) {
                     table.put(key, step);

@@ -21,7 +21,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Fifty records of 1 KiB given to a store at once, until all are durable and in the index: time is the disk's, CPU is ours. */
+/**
+ * Appends 50 records of 1 KiB together and waits until all are durable and indexed. Elapsed time measures the disk; CPU
+ * time measures the store.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

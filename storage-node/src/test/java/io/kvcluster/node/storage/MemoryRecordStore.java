@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The naive twin: a map. Appends become visible when the owner's loop runs its next turn, as if an fsync lay between, so that
- * what tests of other rooms see pending here is pending there too.
+ * A map-based {@link RecordStore} for tests of other packages. An append becomes visible in a later task of the event
+ * loop, as if it had waited for an fsync, so callers see the same pending state as with the real store.
  */
 public final class MemoryRecordStore implements RecordStore {
     private record Held(byte[] meta, byte[] record, Location at, long lsn) {}
@@ -31,13 +31,13 @@ public final class MemoryRecordStore implements RecordStore {
     private final long hlcFloor;
     private boolean stampsForgotten;
     private long lastLsn;
-    /** Set by a test: values come on the loop's next turn, as from a disk. */
+    /** If true, reads complete in a later task of the event loop, like disk reads. */
     public boolean delayReads;
-    /** What the next life would begin above. */
+    /** Highest reserved HLC timestamp. After a restart, timestamps would start above it. */
     public long reservedHlc;
-    /** Set by a test: every append is refused with it. */
+    /** If present, every append is refused immediately with this reason. */
     public Optional<Refusal> refusing = Optional.empty();
-    /** Set by a test: every append that is taken is refused with it when its group is to be written. */
+    /** If present, every append is accepted and then refused with this reason, as if writing its batch had failed. */
     public Optional<Refusal> refusingLater = Optional.empty();
 
     public MemoryRecordStore(Loop loop, long hlcFloor) {
@@ -46,7 +46,7 @@ public final class MemoryRecordStore implements RecordStore {
         this.reservedHlc = hlcFloor;
     }
 
-    /** The index of the partition is available again. */
+    /** Makes the partition's index available again. */
     public void rebuilt(int partition) {
         beingRebuilt.remove(partition);
     }

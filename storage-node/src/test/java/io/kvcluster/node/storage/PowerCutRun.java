@@ -21,14 +21,15 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * One directory through many power cuts: writers append ever greater versions of a few keys, readers look, stamps are drawn from
- * reservations, and at some I/O call the power goes. After each start everything is compared with what was promised.
+ * Runs one data directory through many power cuts. The workload appends increasing versions of a few keys, reads them,
+ * and issues HLC timestamps from reservations until the power fails at a random I/O call. After each start the store is
+ * checked against everything that it acknowledged or returned.
  */
 final class PowerCutRun {
     private static final int KEYS = 24;
     private static final int RESERVED = 256;
 
-    /** So that many cuts fall into compaction. */
+    /** Compacts eagerly, so that many power cuts interrupt a compaction. */
     private static final CompactionBounds EAGER = new CompactionBounds(80, 1L << 30);
 
     private final long seed;
@@ -42,7 +43,7 @@ final class PowerCutRun {
     private int cut;
     private long compacted;
 
-    /** Versions by key. */
+    /** Issued and confirmed versions by key. */
     private final Map<Integer, Promise> promises = new HashMap<>();
 
     private final Set<Stamp> given = new HashSet<>();
@@ -60,7 +61,7 @@ final class PowerCutRun {
         private int acknowledgedOrShown;
     }
 
-    /** A promise was broken. */
+    /** The store violated a guarantee. */
     private static final class Broken extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -96,7 +97,7 @@ final class PowerCutRun {
         return cut;
     }
 
-    /** What was broken within this many cuts. */
+    /** Runs until {@code maxCuts} power cuts have occurred and returns the first violation, if any. */
     Optional<String> until(int maxCuts) {
         try {
             while (cuts < maxCuts) {
@@ -173,7 +174,7 @@ final class PowerCutRun {
         reportedLsn = Math.max(reportedLsn, node.store.report().durableLsn());
     }
 
-    /** The version that the store shows, 0 for none; its bytes are what was written. */
+    /** Returns the stored version of the key, or 0 if it is absent. Also verifies the value. */
     private int look(int key) {
         Lookup lookup = node.lookup(key % SimulatedStore.PARTITIONS, name(key));
         if (lookup instanceof Lookup.Absent) {
@@ -269,7 +270,7 @@ final class PowerCutRun {
         return Key.of("key-" + key);
     }
 
-    /** Deterministic bytes of very different lengths: groups of one page and of many. */
+    /** Returns deterministic bytes of widely varying length, so that batches span one page or many. */
     private static ByteBuffer value(int key, int version) {
         SplittableRandom bytes = new SplittableRandom(key * 1_000_003L + version);
         byte[] value = new byte[bytes.nextInt(3) == 0 ? bytes.nextInt(7_000) : bytes.nextInt(300)];

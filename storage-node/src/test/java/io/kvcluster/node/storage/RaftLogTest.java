@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The logs of groups outlive restarts, power cuts and compaction, and say what was written last. */
+/** Raft logs survive restarts, power cuts and compaction, and recover the most recently written state and entries. */
 class RaftLogTest {
     private static final int P = 1;
 

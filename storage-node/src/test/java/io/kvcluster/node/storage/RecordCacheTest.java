@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RecordCacheTest {
     private static final int RECORD = 900;
-    /** Eight slabs of two thousand bytes: two records each. */
+    /** Eight slabs of 2,000 bytes, each with space for two records. */
     private static final int BYTES = 16_000;
 
     private final RecordCache cache = new RecordCache(BYTES);
@@ -31,9 +31,9 @@ class RecordCacheTest {
         fill(0, 16);
         assertThat(cache.getIfPresent(at(0))).isNotNull();
         fill(16, 17);
-        assertThat(cache.getIfPresent(at(0))).as("was used").isNotNull();
-        assertThat(cache.getIfPresent(at(1))).as("was not").isNull();
-        assertThat(cache.getIfPresent(at(2))).as("its turn has not come").isNotNull();
+        assertThat(cache.getIfPresent(at(0))).as("recently read").isNotNull();
+        assertThat(cache.getIfPresent(at(1))).as("never read, so evicted").isNull();
+        assertThat(cache.getIfPresent(at(2))).as("not yet reached by eviction").isNotNull();
         assertThat(cache.bytes()).isLessThanOrEqualTo(BYTES);
     }
 
@@ -83,7 +83,9 @@ class RecordCacheTest {
         }
     }
 
-    /** Whatever is answered is what was put last; bytes and bound are right at each step. */
+    /**
+     * A hit returns the last record put at that location, and the cache stays within its size limit after every step.
+     */
     @Test
     void answersWhatWasPutOrNothing() {
         SplittableRandom random = new SplittableRandom(5);

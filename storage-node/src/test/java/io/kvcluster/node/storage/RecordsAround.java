@@ -7,7 +7,7 @@ import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A store seen through something: all goes through unchanged but what is overridden. */
+/** A {@link RecordStore} that forwards every call to another one. Subclasses override the calls that they change. */
 public class RecordsAround implements RecordStore {
     private final RecordStore records;
 

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A scrub reads what caches hide. */
+/** A scrub reads from disk, so it finds damage that the cache hides. */
 class ScrubTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(9));
     private final List<String> told = new ArrayList<>();

@@ -7,7 +7,7 @@ import io.kvcluster.node.storage.log.StoreException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Which records the cache keeps: those of partitions that somebody reads here. */
+/** The cache admits written records only for partitions that are read on this node. */
 class ShardReadsTest {
     private static final int KEYS = 10;
 
@@ -19,7 +19,7 @@ class ShardReadsTest {
         }
     }
 
-    /** How many of the reads were answered without the disk. */
+    /** Reads all keys and returns the number of cache hits. */
     private static long hits(SimulatedStore node, int partition, int version) {
         node.environment.runFor(2_000_000_000);
         long before = node.store.report().cacheHits();
@@ -34,7 +34,7 @@ class ShardReadsTest {
     void aPartitionThatNobodyReadsHereLeavesTheCacheToOthersUntilItsFirstRead() throws StoreException {
         SimulatedStore node = SimulatedStore.ready(disk);
         write(node, 0, 1);
-        assertThat(hits(node, 0, 1)).as("a new store keeps what is written").isEqualTo(KEYS);
+        assertThat(hits(node, 0, 1)).as("a new store caches writes").isEqualTo(KEYS);
         for (int version = 2; version <= 10; version++) {
             write(node, 0, version);
         }

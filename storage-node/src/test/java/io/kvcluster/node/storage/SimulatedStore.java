@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** The production store on a simulated disk, driven step by step on the test's thread. Two loops, four partitions, small segments. */
+/**
+ * The production store on a simulated disk, driven step by step on the test thread. It has two loops, four partitions
+ * and small segments.
+ */
 final class SimulatedStore {
     static final int PARTITIONS = 4;
     static final int SEGMENT_BYTES = 32 << 10;
@@ -77,7 +80,7 @@ final class SimulatedStore {
         return opened;
     }
 
-    /** With a rule of compaction that may be wrong. */
+    /** Opens the store with the given compaction retention rule, which may be deliberately faulty. */
     static SimulatedStore ready(long seed, Disk disk, String bootId, StoreConfig config, RetentionRule.Factory rule)
             throws StoreException {
         SimulatedStore opened = new SimulatedStore(seed, disk, bootId);
@@ -91,7 +94,7 @@ final class SimulatedStore {
         return opening(disk, listener, 0);
     }
 
-    /** @param nanos that the clock shows at the start */
+    /** @param nanos clock reading at which the store is opened */
     static SimulatedStore opening(Disk disk, StoreListener listener, long nanos) throws StoreException {
         SimulatedStore opened = new SimulatedStore(1, disk, "boot");
         opened.environment.runFor(nanos);
@@ -100,7 +103,7 @@ final class SimulatedStore {
         return opened;
     }
 
-    /** Opened, and every partition available. */
+    /** Opens the store and waits until every partition is available. */
     static SimulatedStore ready(Disk disk) throws StoreException {
         return ready(disk, IndexFactory.heap());
     }
@@ -115,19 +118,22 @@ final class SimulatedStore {
         return opened;
     }
 
-    /** Appends keys 0, 1, 2 … to partition key mod 4 until the log has this many segments. Returns how many. */
+    /**
+     * Appends keys 0, 1, 2, ... to partition {@code key % 4} until the log has the given number of segments. Returns
+     * the number of keys.
+     */
     int fillSegments(int segments) {
         int key = 0;
         while (segments() < segments) {
             assertThat(append(key % PARTITIONS, "key-" + key, value(key))).isInstanceOf(AppendResult.Durable.class);
             key++;
         }
-        // Index files of segments are written behind the writer's back.
+        // Segment index files are written in the background.
         environment.runFor(10_000_000);
         return key;
     }
 
-    /** Appends to partitions other than 0 until this many segments more. */
+    /** Appends to partitions other than 0 until the log has grown by the given number of segments. */
     void fillOther(int segments) {
         int wanted = segments() + segments;
         for (int i = 0; segments() < wanted; i++) {
@@ -154,7 +160,7 @@ final class SimulatedStore {
         return loops[partition % loops.length];
     }
 
-    /** Runs it on the partition's loop, and everything before it. */
+    /** Posts the task to the partition's loop and runs the simulation until the task has run. */
     void on(int partition, Runnable task) {
         boolean[] ran = {false};
         loop(partition).post(() -> {
@@ -191,7 +197,7 @@ final class SimulatedStore {
         return await(partition, done -> store.read(partition, key, at, done));
     }
 
-    /** The value as text, or what there is instead. */
+    /** Returns the value as text, or a placeholder such as "absent" or "corrupt". */
     String value(int partition, String key) {
         return switch (lookup(partition, Key.of(key))) {
             case Lookup.Absent() -> "absent";

@@ -9,7 +9,7 @@ import io.kvcluster.node.storage.log.LogFiles;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Volumes of some hundred MiB, as trials have them, and what happens when they grow. */
+/** Volumes of a few hundred MiB, as used for trial clusters, and their expansion. */
 class SmallDiskTest {
     private static final long VOLUME_BYTES = 241L << 20;
 

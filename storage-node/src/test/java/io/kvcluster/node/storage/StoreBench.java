@@ -22,15 +22,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * Figures of the log and its index on this machine ("make bench-store"):
+ * Benchmarks the log and its index on this machine ("make bench-store").
  * <ul>
- *   <li>{@code StoreBench DIRECTORY appends [SECONDS]}: 1 KiB by 1 and by 50 writers in a closed loop, after a warm-up of the same
- *       length;
- *   <li>{@code StoreBench DIRECTORY records [COUNT]}: fills a store, and starts it again in order, without its index, and without
- *       its index and its segments' index files;
- *   <li>{@code StoreBench DIRECTORY overwrites [KEYS] [SECONDS] [RATE]}: 1 KiB on uniform keys with compaction, after all keys were
- *       written three times; a rate of 0 writes as fast as it goes. Space of the log by what is live, and latencies from the
- *       intended start.
+ * <li>{@code StoreBench DIRECTORY appends [SECONDS]}: 1 and 50 closed-loop writers append 1 KiB records, after a
+ * warm-up of the same duration.
+ * <li>{@code StoreBench DIRECTORY records [COUNT]}: fills a store and measures startup after a graceful shutdown,
+ * without the index, and without both the index and the segment index files.
+ * <li>{@code StoreBench DIRECTORY overwrites [KEYS] [SECONDS] [RATE]}: overwrites uniformly chosen keys with 1 KiB
+ * records while compaction runs, after a warm-up of three writes per key. A rate of 0 means unlimited. Reports the
+ * ratio of log size to live bytes, and latencies measured from each write's intended start.
  * </ul>
  */
 public final class StoreBench {
@@ -39,7 +39,7 @@ public final class StoreBench {
     private static final int VALUE_BYTES = 1_024;
     private static final int META_BYTES = 48;
     private static final int OUTSTANDING = 200;
-    /** Of a rate that the store does not reach. */
+    /** Limit on outstanding writes when the store cannot sustain the requested rate. */
     private static final int MOST_OUTSTANDING = 20_000;
 
     private final Path directory;
@@ -77,7 +77,7 @@ public final class StoreBench {
         System.out.printf(Locale.ROOT, format + "%n", values);
     }
 
-    /** The longest fsync since the last look. */
+    /** Tracks the longest fsync since the last sample. */
     private static final class Fsyncs implements StoreListener {
         private final AtomicLong longest = new AtomicLong();
 
@@ -127,7 +127,7 @@ public final class StoreBench {
         return Key.of("user-" + number + "-profile");
     }
 
-    /** Nanoseconds, one thread's. */
+    /** Latencies in nanoseconds, recorded by one thread. */
     private static final class Latencies {
         private long[] nanos = new long[1 << 14];
         private int count;
@@ -167,7 +167,7 @@ public final class StoreBench {
         close();
     }
 
-    /** One client that writes again as soon as its write is durable. */
+    /** A client that starts its next write as soon as the previous one is durable. */
     private final class Writer {
         private final SplittableRandom random;
         private final long until;
@@ -249,7 +249,7 @@ public final class StoreBench {
         rebuild("lost index and index files of segments", true);
     }
 
-    /** Distinct keys, 1 KiB each. */
+    /** Writes distinct keys with 1 KiB values. */
     private void fill(int records) throws Exception {
         AtomicLong durable = new AtomicLong();
         long began = System.nanoTime();
@@ -362,7 +362,7 @@ public final class StoreBench {
         close();
     }
 
-    /** Looks once a second; tells of seconds in which a write took long. */
+    /** Samples space amplification once per second and prints details of each second that had a slow write. */
     private final class Watch {
         private static final long TELL_NANOS = 50_000_000;
 

@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Space comes back, and nothing is lost or resurrected for it, whatever happens in between. */
+/** Compaction reclaims space without losing or resurrecting data, including across crashes. */
 class StoreCompactionTest {
     private SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(17));
     private SimulatedStore node;
@@ -89,7 +89,7 @@ class StoreCompactionTest {
         }
     }
 
-    /** Writes need six times the usual pace: it has to follow them, and to find its place before the log is too large. */
+    /** The writes need six times the base compaction rate. Compaction must speed up before the log grows too large. */
     @Test
     void thePaceFollowsTheRateOfWrites() throws StoreException {
         int keys = 600;
@@ -108,7 +108,7 @@ class StoreCompactionTest {
         assertThat(worst).isBetween(1.3, 2.0);
         CompactionReport report = node.store.report().compaction();
         assertThat((double) report.rewrittenBytes() / report.freedBytes())
-                .as("what is live of segments that are rewritten")
+                .as("rewritten bytes per freed byte")
                 .isBetween(0.25, 0.6);
     }
 
@@ -153,7 +153,7 @@ class StoreCompactionTest {
                 .as("the cold segment stays")
                 .isTrue();
         assertThat(disk.exists(LogFiles.segment(tombstoneAt)))
-                .as("the tombstone's goes")
+                .as("the tombstone's segment is removed")
                 .isFalse();
         kill();
         assertThat(node.value(0, "deleted")).isIn("tombstone", "absent");
@@ -251,7 +251,9 @@ class StoreCompactionTest {
         assertThat(node.store.report().corruptReads()).isPositive();
         assertThat(node.store.report().compaction().aborted()).isPositive();
         kill();
-        assertThat(node.value(0, "damaged")).as("never: not found").isEqualTo("corrupt");
+        assertThat(node.value(0, "damaged"))
+                .as("reported as corrupt, never as absent")
+                .isEqualTo("corrupt");
 
         node.append(0, "damaged", "repaired");
         seconds(130);
@@ -259,7 +261,7 @@ class StoreCompactionTest {
         assertThat(node.value(0, "damaged")).isEqualTo("repaired");
     }
 
-    // --- many lives ---
+    // --- randomized restarts and power cuts ---
 
     @Test
     void nothingIsLostOrResurrectedThroughManyLivesAndPowerCuts() {
@@ -284,7 +286,7 @@ class StoreCompactionTest {
         return false;
     }
 
-    /** The rule with one of its parts left out. */
+    /** A faulty retention rule that never retains records, or never retains partition drops. */
     private record Wrong(RetentionRule right, boolean records, boolean drops) implements RetentionRule {
         @Override
         public boolean mustRetain(Candidate record, long dropped) {
@@ -309,7 +311,10 @@ class StoreCompactionTest {
                 .isTrue();
     }
 
-    /** Everything was acknowledged; then fsyncs stop working, compaction removes segments, and the power goes. */
+    /**
+     * Returns the number of acknowledged keys that are lost when the power fails after compaction has removed segments.
+     * If {@code lying} is set, fsyncs of the log have no effect during the compaction.
+     */
     private int lost(boolean lying, int seed) throws StoreException {
         disk = new SimulatedDisk(new SplittableRandom(seed));
         node = SimulatedStore.ready(disk);

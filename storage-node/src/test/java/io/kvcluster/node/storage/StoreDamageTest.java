@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of a damaged log: each kind of damage ends as the storage design says. */
+/** Recovery from each kind of log damage. */
 class StoreDamageTest {
     private static final long IDLE_NANOS = 200_000_000;
 
@@ -237,7 +237,7 @@ class StoreDamageTest {
         assertThat(node.value(0, "key-0")).isEqualTo(SimulatedStore.value(0));
     }
 
-    /** Compaction removes it, and notes up to which number records were given. */
+    /** Compaction removes the segment and records the last LSN that was assigned. */
     @Test
     void afterASegmentInWhichNothingIsValidRecordsGetTheNextNumbers() throws Exception {
         node.fillSegments(4);
@@ -295,7 +295,7 @@ class StoreDamageTest {
         node.append(0, "b", "2");
         node.append(1, "a", "3");
         disk.processEnded();
-        node = SimulatedStore.ready(disk); // whose cache is empty
+        node = SimulatedStore.ready(disk); // The restart empties the cache.
         Location b = ((Lookup.Found) node.lookup(0, Key.of("b"))).at();
         Location other = ((Lookup.Found) node.lookup(1, Key.of("a"))).at();
 

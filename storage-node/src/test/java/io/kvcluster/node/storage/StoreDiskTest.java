@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A disk that is full, slow to answer, or broken. */
+/** The store on a full, slow or failing disk. */
 class StoreDiskTest {
     private static final AppendResult FULL = new AppendResult.Refused(Refusal.DISK_FULL);
 
@@ -75,7 +75,7 @@ class StoreDiskTest {
         }
         assertThat(acknowledged).hasSizeGreaterThan(20);
 
-        // An orderly end needs no space beyond the reserve; nor does a start.
+        // Neither graceful shutdown nor startup needs space beyond the reserve.
         node.close();
         disk.processEnded();
         node = SimulatedStore.ready(disk);
@@ -89,7 +89,10 @@ class StoreDiskTest {
         assertThat(node.append(0, "more", "1")).isInstanceOf(AppendResult.Durable.class);
     }
 
-    /** It may have been stamped and sent: the contexts of an actor that goes on would cover what it no longer holds. */
+    /**
+     * A refused write may already have been timestamped and sent to other replicas. If the store kept its incarnation,
+     * its later contexts would cover a write that it does not hold.
+     */
     @Test
     void aStoreThatRefusedWhatItHadTakenGoesOnAsANewActorAlsoAfterAnOrderlyEnd() throws StoreException {
         SimulatedStore node = SimulatedStore.ready(disk);
@@ -112,7 +115,7 @@ class StoreDiskTest {
                     });
                 }
                 given[0] = true;
-                // full while they are on their way
+                // The disk fills up while the appends are in flight.
                 disk.capacity(used() + config.log().reserveBytes() - 1);
             });
             node.environment.runUntil(() -> open[0] == 0);
@@ -141,7 +144,7 @@ class StoreDiskTest {
             result = node.append(0, "key-" + key, "x".repeat(900));
         }
         boolean[] reserved = {false};
-        // Small enough for what is left of the segment or not: both end in a reservation.
+        // Each reservation must complete, whether or not it fits into the rest of the segment.
         for (int i = 0; i < 200; i++) {
             node.store.reserveHlc(1_000 + i, node.loops[1], () -> reserved[0] = true);
         }
@@ -217,7 +220,10 @@ class StoreDiskTest {
         assertThat(put(node, 0, "more", new byte[900], 1)).isInstanceOf(AppendResult.Durable.class);
     }
 
-    /** Network file systems and thin volumes say so no earlier. No acknowledged write rests on a second fsync, which would lie. */
+    /**
+     * Network file systems and thin volumes report a full disk only at fsync. A retried fsync can falsely report
+     * success, so no acknowledgement may depend on one.
+     */
     @Test
     void aDiskThatIsFullOnlyAtTheFsyncIsNotBroken() throws StoreException {
         SimulatedStore node = SimulatedStore.ready(disk);
@@ -275,7 +281,7 @@ class StoreDiskTest {
                     acknowledged++;
                 }
             } catch (PowerCut gone) {
-                // what was acknowledged until then counts
+                // Expected. The writes acknowledged so far are checked below.
             }
             SimulatedStore after = SimulatedStore.ready(one.afterPowerCut());
             assertThat(after.store.report().suspectPartitions())
@@ -383,7 +389,7 @@ class StoreDiskTest {
         });
         node.environment.runUntil(() -> results.size() == 30);
 
-        // 256 KiB of queue: the 14th record of 20,000 bytes fills it.
+        // The queue holds 256 KiB, so the 14th record of 20,000 bytes fills it.
         assertThat(results.stream().filter(AppendResult.Durable.class::isInstance))
                 .hasSize(14);
     }

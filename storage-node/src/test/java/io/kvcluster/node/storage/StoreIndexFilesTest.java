@@ -52,7 +52,7 @@ class StoreIndexFilesTest {
     private void isRebuilt() throws Exception {
         SimulatedStore node = open();
         assertThat(node.store.recovery().clean())
-                .as("the log was ended in order")
+                .as("the log was closed gracefully")
                 .isTrue();
         holdsEverything(node);
         assertThat(node.store.report().indexRebuilds()).isPositive();

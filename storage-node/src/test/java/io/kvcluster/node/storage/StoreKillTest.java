@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A writing process killed with -9 at random moments, real files, MapDB: every acknowledged version is there afterwards, each
- * value is what was written. {@code -Dkills=100} (make torture) for the long run.
+ * Kills a writing process with SIGKILL at random moments, using real files and MapDB. Afterwards every acknowledged
+ * version must be present with the value that was written. {@code -Dkills=100} (make torture) runs the long version.
  */
 class StoreKillTest {
     private static final int KILLS = Integer.getInteger("kills", 15);
@@ -49,7 +49,10 @@ class StoreKillTest {
         }
     }
 
-    /** Kills the writer while it says its n-th acknowledgement, or while it still opens the store. */
+    /**
+     * Starts the writer and kills it after a random number of acknowledgements, sometimes after the first. Returns the
+     * number of acknowledgements read.
+     */
     private int writeUntilKilled() throws Exception {
         Process writer = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -72,7 +75,7 @@ class StoreKillTest {
             String opened = out.readLine();
             assertThat(opened).as("the writer's first line").startsWith("open ");
             int now = Integer.parseInt(opened.split(" ")[1]);
-            assertThat(now).as("incarnation after an orderly end").isEqualTo(Math.max(1, incarnation));
+            assertThat(now).as("incarnation after a graceful shutdown").isEqualTo(Math.max(1, incarnation));
             for (String line = out.readLine(); line != null; line = out.readLine()) {
                 note(line);
                 if (++lines == killAt) {

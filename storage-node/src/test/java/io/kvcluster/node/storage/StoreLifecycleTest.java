@@ -24,7 +24,7 @@ import java.util.SplittableRandom;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Starts, ends, names, and what a store refuses to serve. */
+/** Startup, shutdown, store identity, and the data directories that a store refuses to open. */
 class StoreLifecycleTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(3));
 
@@ -35,7 +35,7 @@ class StoreLifecycleTest {
                         StoreException.class,
                         refused -> assertThat(refused.kind()).isEqualTo(kind))
                 .hasMessageContaining(sentence);
-        // The lock was given back, so that the next attempt says the same.
+        // The failed attempt released the lock, so the next attempt fails with the same error.
         assertThatThrownBy(open).hasMessageContaining(sentence);
     }
 
@@ -60,7 +60,7 @@ class StoreLifecycleTest {
         assertThat(second.store.recovery().clean()).isTrue();
         assertThat(second.value(0, "a")).isEqualTo("1");
         assertThat(disk.exists(CleanMarker.NAME))
-                .as("the marker goes before anything changes")
+                .as("the marker is removed before the store changes anything")
                 .isFalse();
     }
 
@@ -319,7 +319,8 @@ class StoreLifecycleTest {
             assertThat(node.value(0, "behind")).isEqualTo("1");
             assertThat(node.value(1, "key-1")).isEqualTo(SimulatedStore.value(1));
             assertThat(keys).isGreaterThan(4);
-            // The drop lies in a sealed segment now: its index file must tell of it too.
+            // Seals the segment that contains the drop, so that the next start must find the drop in that segment's
+            // index file.
             node.fillOther(2);
         }
     }

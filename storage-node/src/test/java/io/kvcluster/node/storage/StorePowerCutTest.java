@@ -7,8 +7,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Power cuts between any two I/O calls of the real log and recovery code, also during recovery: nothing that was acknowledged or
- * shown is lost, no stamp and no incarnation comes twice. The same check finds its victim when the fsync is removed or comes too late.
+ * Cuts the power between arbitrary I/O calls of the production log and recovery code, including during recovery. No
+ * acknowledged or previously read write may be lost, and no HLC timestamp or incarnation may be reused. The same check
+ * must detect data loss when the fsync is removed or follows the acknowledgement.
  */
 class StorePowerCutTest {
     private static final int CUTS = 1_000;

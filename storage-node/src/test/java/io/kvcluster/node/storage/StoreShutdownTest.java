@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** An orderly end comes to its end, whatever waits for space, and loses nothing that was acknowledged. */
+/** Graceful shutdown completes even if entries are waiting for disk space, and loses no acknowledged write. */
 class StoreShutdownTest {
     private static final int HOT_KEYS = 4;
     private static final long MILLIS = 1_000_000;
@@ -34,7 +34,10 @@ class StoreShutdownTest {
         }
     }
 
-    /** Every second record is replaced by the next of its kind, so that every segment is half live. Faster than compaction looks. */
+    /**
+     * Alternates between new keys and overwrites of hot keys, so that every segment is half live. Finishes before
+     * compaction next checks the log.
+     */
     private void fill(int records) {
         for (int i = 0; i < records; i++) {
             write(HOT_KEYS + i, 0);
@@ -71,10 +74,10 @@ class StoreShutdownTest {
         open(1);
         fill(90);
         leave(CONFIG.segmentBytes() - 1);
-        // the segment that is ready is full too then
+        // This also fills the preallocated segment.
         reserveUntilOneWaits(() -> {});
         node.environment.runFor(3_000 * MILLIS);
-        assertThat(queued()).as("copies that wait").isGreaterThan(5);
+        assertThat(queued()).as("queued compaction copies").isGreaterThan(5);
 
         node.close();
         holdsWhatItAcknowledged(true);
@@ -97,7 +100,7 @@ class StoreShutdownTest {
         fill(90);
         leave(CONFIG.log().reserveBytes());
         boolean[] reserved = {false};
-        // The last of them has no room and waits in front of the copies.
+        // The last reservation does not fit and is queued ahead of the compaction copies.
         reserveUntilOneWaits(() -> {});
         node.store.reserveHlc(1_000_000, node.loops[0], () -> reserved[0] = true);
         node.environment.runFor(10_000 * MILLIS);
@@ -112,7 +115,7 @@ class StoreShutdownTest {
         fill(90);
         leave(CONFIG.log().reserveBytes());
         reserveUntilOneWaits(() -> {});
-        // compaction is under way, or about to be
+        // Compaction is now running or about to start.
         node.environment.runFor(1_001 * MILLIS);
 
         node.close();

@@ -24,23 +24,25 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/** The store is a map that outlives its process: any sequence of operations and restarts, with either index. */
+/** The store behaves like a persistent map for any sequence of operations and restarts, with either index type. */
 class StoreTwinPropertyTest {
     private static final int KEYS = 12;
 
-    /** One thing that happens. */
     sealed interface Step {
         record Put(int partition, int key, int bytes) implements Step {}
 
-        /** Several at once, the last of them wins. */
+        /** Several appends issued together. The last one to each key wins. */
         record Burst(int partition, int key, int count) implements Step {}
 
         record Drop(int partition) implements Step {}
 
-        /** A delete, collected at once: the key is absent, or after a rebuild of the index its tombstone is back. */
+        /**
+         * A delete that is collected immediately. The key is absent afterwards, but an index rebuild may restore its
+         * tombstone.
+         */
         record Collect(int partition, int key) implements Step {}
 
-        /** Long enough for compaction. */
+        /** A pause long enough for compaction to run. */
         record Wait(int seconds) implements Step {}
 
         record OrderlyRestart() implements Step {}
@@ -92,7 +94,9 @@ class StoreTwinPropertyTest {
         }
     }
 
-    /** Several lives of a store in one process: the lock of a life that was killed cannot be released by its process. */
+    /**
+     * A disk without locking. All restarts happen in one JVM, so the lock of a killed store would never be released.
+     */
     private record Unlocked(FileDisk files) implements Disk {
         @Override
         public DiskFile create(String name, long length) throws IOException {
@@ -150,7 +154,7 @@ class StoreTwinPropertyTest {
         }
     }
 
-    /** The store beside its twin. */
+    /** Applies each step to the store and to a map model. */
     private static final class Run {
         private final Disk disk;
         private final IndexFactory indexes;

@@ -20,7 +20,7 @@ class StoredPartitionsTest {
         StoreFile file = new StoreFile(SmallFile.FORMAT, "00000000000000aa", "", "00000000000000bb", 64);
         SmallFile.write(disk, StoreFiles.STORE, file);
         assertThat(StoredPartitions.of(disk))
-                .as("it never was in a ring: the number it is told is as good")
+                .as("a store that never joined a cluster accepts any partition count")
                 .isEmpty();
         SmallFile.write(disk, StoreFiles.STORE, file.withCluster("11111111-2222-4333-8444-555555555555"));
         assertThat(StoredPartitions.of(disk)).hasValue(64);

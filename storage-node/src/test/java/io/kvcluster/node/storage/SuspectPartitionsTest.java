@@ -8,11 +8,14 @@ import io.kvcluster.node.storage.log.StoreException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Nothing that counts on a suspicion, or on its end, goes on before the disk has it. */
+/** Actions that depend on setting or clearing a partition's suspect mark wait until the change is durable. */
 class SuspectPartitionsTest {
     private SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(3));
 
-    /** What a replica does that others passed while it was away: its copy is doubted, emptied, and then copied anew. */
+    /**
+     * Marks the partition suspect and then drops it. A replica does this before it is copied again if it fell behind
+     * the other replicas' watermark while it was down.
+     */
     private static void empty(SimulatedStore node, int partition, boolean[] dropped) {
         node.store.markSuspect(
                 partition,
@@ -51,7 +54,7 @@ class SuspectPartitionsTest {
                 empty(node, 1, new boolean[1]);
                 node.environment.runFor(5_000_000_000L);
             } catch (PowerCut gone) {
-                // the next life shows it
+                // Expected. The state is checked after the restart.
             }
             disk = disk.afterPowerCut();
             node = SimulatedStore.ready(disk);

@@ -9,7 +9,7 @@ import io.kvcluster.node.storage.log.StoreException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** {@code repairedUpTo} is durable before it is shown, and never goes back. */
+/** {@code repairedUpTo} is durable before it becomes visible, and never decreases. */
 class WatermarksTest {
     private SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(5));
 

@@ -53,7 +53,7 @@ class ConflictPolicyTest {
                         context(dot(5, A), dot(7, B), dot(6, new Actor(3, 1)))));
     }
 
-    /** Else two replicas of which one still holds siblings of another policy would differ for ever. */
+    /** Otherwise two replicas would never converge if one of them still held siblings written under another policy. */
     @Test
     void underLastWriterWinsOlderSiblingsOfAnotherPolicyGoAtAMergeWithTheSameNewestVersion() {
         Context seen = context(dot(5, A), dot(7, B));

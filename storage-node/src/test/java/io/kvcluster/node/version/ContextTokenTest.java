@@ -32,7 +32,7 @@ class ContextTokenTest {
         assertThat(decode(new byte[0])).isEqualTo(new ContextToken.Valid(Context.EMPTY));
     }
 
-    /** Golden: clients keep tokens across an upgrade. */
+    /** Golden test: clients keep tokens across an upgrade. */
     @Test
     void formOneStaysAsItIs() {
         assertThat(HexFormat.of().formatHex(ContextToken.encode(CLUSTER, KEY, SEEN)))
@@ -111,7 +111,7 @@ class ContextTokenTest {
     void aContextTooLargeForATokenKeepsItsLatestEntries() {
         List<Context.Entry> entries = new ArrayList<>();
         for (int i = 1; i <= 2 * ContextToken.MAX_ENTRIES; i++) {
-            // All different, in no order.
+            // Distinct timestamps in no particular order.
             entries.add(new Context.Entry(new Actor(i, -1), 1 + i * 7_919L % 10_007));
         }
         long latest = entries.stream()
@@ -168,7 +168,7 @@ class ContextTokenTest {
         return ContextToken.decode(token, CLUSTER, KEY, now);
     }
 
-    /** With the checksum set right: what a client could make that wants to do harm. */
+    /** Recomputes the checksum, as a malicious client could. */
     private static byte[] signed(byte[] token) {
         byte[] signed = token.clone();
         CRC32C crc = new CRC32C();

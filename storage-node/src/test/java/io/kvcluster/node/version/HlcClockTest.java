@@ -154,14 +154,15 @@ class HlcClockTest {
         assertThatThrownBy(() -> clock.next(-1)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Whatever wall clock, messages, reservations and restarts do: 100 events a try. */
+    /** Each try runs 100 random events: wall clock changes, messages, reservations and restarts. */
     @Property
     void stampsOnlyGrowAlsoAcrossRestarts(@ForAll long seed) {
         Random random = new Random(seed);
         wall = NOW;
         long durable = 0;
         long given = 0;
-        // Forgotten at a restart, unless it reached the log, from where the floor comes.
+        // Highest observed remote timestamp. A restart forgets it unless it reached the log, which determines the
+        // floor.
         long seen = 0;
         HlcClock clock = new HlcClock(() -> wall, 0);
         for (int event = 0; event < 100; event++) {
@@ -201,7 +202,10 @@ class HlcClockTest {
         }
     }
 
-    /** At one moment, after the same greatest stamp, whatever they hear of each other and whenever they start anew. */
+    /**
+     * Holds even for stores that have the same wall time and the same last timestamp, whenever they exchange timestamps
+     * or restart.
+     */
     @Property
     void noTwoStoresGiveOneStamp(@ForAll long seed) {
         Random random = new Random(seed);
@@ -242,7 +246,7 @@ class HlcClockTest {
         }
         wall--;
         assertThat(Hlc.millis(clock.next(1_023).orElseThrow()))
-                .as("one more takes from the next millisecond")
+                .as("the 65th timestamp borrows from the next millisecond")
                 .isEqualTo(wall + 1);
     }
 

@@ -9,7 +9,10 @@ import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** The laws on which convergence rests, for every record that can be written down: 100 triples a try, 100,000 in all. */
+/**
+ * The algebraic laws that convergence depends on, for arbitrary valid records. Each try checks 100 triples, 100,000 in
+ * total.
+ */
 class MergeLawsTest {
     private static final int TRIPLES = 100;
     private static final List<ConflictPolicy> POLICIES =
@@ -80,7 +83,7 @@ class MergeLawsTest {
         }
     }
 
-    /** Whether a dot that both sides show, in records of one ownership, names two writes. */
+    /** Returns whether both records have the same ownership and use one visible dot for two different writes. */
     private static boolean reusesInView(ConflictPolicy policy, KeyRecord a, KeyRecord b) {
         if (a.ownership() != b.ownership()) {
             return false;
@@ -121,7 +124,7 @@ class MergeLawsTest {
         }
     }
 
-    /** What is lost is what the kept record's writer had not seen. */
+    /** An update is lost if the writer of the winning record had not seen it. */
     @Property
     void discardedCountsLostUpdatesOnly(@ForAll long seed) {
         forAll(seed, (policy, a, b, c) -> {
@@ -165,7 +168,7 @@ class MergeLawsTest {
             case MetaMerge.IncomingWins wins -> {
                 assertThat(wins.merged()).isEqualTo(full);
                 assertThat(full.record())
-                        .as("what is held already is not written again")
+                        .as("an unchanged record is not written again")
                         .isNotEqualTo(current);
             }
             case MetaMerge.NeedsBoth needs ->

@@ -6,7 +6,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Random values from a universe so small that dots, actors and generations collide all the time. */
+/** Generates random values from a range so small that dots, actors and ownerships often collide. */
 final class RandomVersions {
     private static final int ACTORS = 4;
     private static final int STAMPS = 6;
@@ -18,7 +18,7 @@ final class RandomVersions {
     }
 
     Actor actor() {
-        // A negative store id checks that ids compare unsigned.
+        // Negative store IDs check that IDs are compared as unsigned.
         int n = random.nextInt(ACTORS);
         return new Actor(n < 2 ? n + 1 : -n, 1 + n % 2);
     }
@@ -35,7 +35,7 @@ final class RandomVersions {
         return context;
     }
 
-    /** Always the same for the same dot, as it is while no store stamps twice. */
+    /** Returns the same sibling for the same dot, which holds as long as no store reuses a timestamp. */
     static Sibling siblingOf(Dot dot) {
         int kind = Math.floorMod(dot.hashCode(), 4);
         return switch (kind) {
@@ -45,7 +45,7 @@ final class RandomVersions {
         };
     }
 
-    /** One of several for the same dot, of different lengths. */
+    /** Returns one of several different siblings for the dot, to simulate a reused timestamp. */
     private Sibling reusing(Dot dot) {
         return switch (random.nextInt(3)) {
             case 0 -> Sibling.tombstone(dot);
@@ -54,7 +54,7 @@ final class RandomVersions {
         };
     }
 
-    /** Any record that keeps the rules of a record, reachable or not. */
+    /** Returns any valid record, including records that no sequence of writes could produce. */
     KeyRecord record() {
         return record(false);
     }

@@ -9,7 +9,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Merging and coding of records of 1 KiB that three stores wrote. */
+/** Benchmarks merging, encoding and decoding of 1 KiB records whose context names three stores. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -34,7 +34,7 @@ public class RecordBench {
         return new Context.Entry(new Actor(store, 1), hlc);
     }
 
-    /** Of a store that has not seen the others. */
+    /** Returns a record written by a store that has not seen the other writes. */
     private static KeyRecord alone(long store, long hlc) {
         Dot dot = new Dot(hlc, new Actor(store, 1));
         return new KeyRecord(

@@ -16,7 +16,7 @@ class RecordCodecTest {
     private static final Actor A = new Actor(0x0a, 1);
     private static final Actor B = new Actor(0xb000000000000000L, 300);
 
-    /** Golden: these bytes lie on disks. */
+    /** Golden test: this encoding is stored on disk. */
     @Test
     void formOneStaysAsItIs() {
         KeyRecord record = new KeyRecord(
@@ -79,7 +79,10 @@ class RecordCodecTest {
                 .hasMessageStartingWith("1 bytes follow the end");
     }
 
-    /** Whatever decodes is the one form of what it decodes to; the rest is refused, and nothing else is thrown. */
+    /**
+     * Bytes that decode must be the canonical encoding of the result. All other input must fail with {@link
+     * MalformedRecordException}.
+     */
     @Property
     void damagedBytesAreRefusedOrAreAnotherRecord(@ForAll long seed) {
         RandomVersions random = new RandomVersions(seed);

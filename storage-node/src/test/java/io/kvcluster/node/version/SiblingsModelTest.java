@@ -14,15 +14,19 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Dotted version vectors against their meaning: sets of dots. Three replicas write with whatever context a client once read
- * there or elsewhere, delete, and merge in any order, also old states again; after every step the compact form must say the same
- * as the sets. Some values expire: then each moment has its own answer to which are alive. 100 steps a try, 100,000 in all.
+ * Checks dotted version vectors against a model that uses explicit sets of dots. Three replicas write and delete with
+ * contexts read earlier from any replica, and merge current and old states in any order. After every step the record
+ * must agree with the model. Some values expire, so the live values are also compared at a random time. Each try runs
+ * 100 steps, 100,000 in total.
  */
 class SiblingsModelTest {
     private static final int REPLICAS = 3;
     private static final int STEPS = 100;
 
-    /** What a replica, or a record on its way, knows: every dot it saw, and those of them that nobody superseded. */
+    /**
+     * The model of a replica or an in-flight record: every dot it has seen, and the subset that has not been
+     * superseded.
+     */
     private record Model(Set<Dot> seen, Set<Dot> live) {
         Model merge(Model other) {
             Set<Dot> allSeen = new HashSet<>(seen);
@@ -63,7 +67,7 @@ class SiblingsModelTest {
             int at = random.nextInt(REPLICAS);
             State state = replicas.get(at);
             State next;
-            // Stamps of different replicas collide now and then, as they may.
+            // Different replicas sometimes use the same timestamp, which is allowed.
             Dot dot = new Dot(step / 2 + 1, new Actor(at + 1, 1));
             State read = past.get(random.nextInt(past.size()));
             boolean stampIsFree = dot.hlc()
@@ -71,7 +75,7 @@ class SiblingsModelTest {
             if (random.nextInt(3) > 0 && stampIsFree) {
                 Sibling added = sibling(dot, random);
                 next = write(state, added, random.nextInt(4) > 0 ? read : State.NEW);
-                if (!next.equals(state)) { // else it was refused, and nobody ever sees the dot
+                if (!next.equals(state)) { // A refused write leaves the state unchanged, and its dot is never visible.
                     written.put(dot, added);
                 }
             } else {
@@ -96,7 +100,7 @@ class SiblingsModelTest {
         };
     }
 
-    /** Refused writes beyond the cap leave the state as it was; the model is spared them. */
+    /** A write refused by the sibling limit changes neither the record nor the model. */
     private static State write(State state, Sibling added, State read) {
         return switch (ConflictPolicy.SIBLINGS.write(
                 state.record(), added, read.record().context())) {
@@ -123,7 +127,10 @@ class SiblingsModelTest {
         }
     }
 
-    /** What a reader at a moment sees alive, and the latest expiry that its clock must then be past. */
+    /**
+     * Checks the values that are live at the given time, and the latest expiry that the reader's clock must have
+     * passed.
+     */
     private static void assertExpiry(State state, Map<Dot, Sibling> written, long nowMillis) {
         Set<Dot> alive = new TreeSet<>();
         long latest = 0;

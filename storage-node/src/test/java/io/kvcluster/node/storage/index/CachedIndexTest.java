@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The heap before an index: answers as an index without it, and leaves in the file what such an index would hold. */
+/** A cached index returns the same results as an uncached one and leaves the same contents in the backing index. */
 class CachedIndexTest {
     private static final int PARTITIONS = 3;
     private static final int KEYS = 400;
@@ -37,7 +37,7 @@ class CachedIndexTest {
         assertThat(left == null ? null : left.encode()).isEqualTo(right == null ? null : right.encode());
     }
 
-    /** Few keys are hot, so that some changes are coalesced and others pushed out by the bounds. */
+    /** A few keys are hot, so that some changes are coalesced and others are evicted by the limits. */
     @Test
     void behavesAsAnIndexWithoutIt() {
         SplittableRandom random = new SplittableRandom(7);
@@ -74,7 +74,7 @@ class CachedIndexTest {
         for (int step = 1; step <= 1_000; step++) {
             cached.put(0, key(1), entry(step, 8));
         }
-        assertThat(file.get(0, key(1))).as("not yet").isNull();
+        assertThat(file.get(0, key(1))).as("not written through yet").isNull();
         cached.close();
         assertThat(file.get(0, key(1)).lsn()).isEqualTo(1_000);
     }

@@ -18,7 +18,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** The index of one loop with 200,000 keys: those that are in use, which lie on its heap, and any of them. */
+/**
+ * Benchmarks one loop's index of 200,000 keys, with a hot set that is cached on the heap and with uniformly chosen
+ * keys.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

@@ -75,7 +75,7 @@ class MapDbIndexTest {
         long grown = Files.size(directory.resolve("a.db"));
         assertThat(grown).isGreaterThan(before + (32 << 20));
         index.preallocate(background::add);
-        assertThat(background).as("enough is there").hasSize(1);
+        assertThat(background).as("enough space is already allocated").hasSize(1);
         index.close();
     }
 

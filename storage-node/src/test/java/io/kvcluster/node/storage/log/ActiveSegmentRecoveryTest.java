@@ -8,7 +8,10 @@ import io.kvcluster.node.storage.log.LogEntry.Header;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Tail or corruption, told by LSNs alone. Records are 64 bytes each from the segment's first offset on. */
+/**
+ * Recovery distinguishes a torn tail from corruption by LSNs alone. Each test record occupies 64 bytes, starting at the
+ * segment's first offset.
+ */
 class ActiveSegmentRecoveryTest {
     private static final int FIRST = SegmentHeader.BYTES;
 

@@ -7,11 +7,11 @@ import org.jetbrains.lincheck.Lincheck;
 import org.jetbrains.lincheck.LincheckAssertionError;
 import org.junit.jupiter.api.Test;
 
-/** Where threads meet in the store, in many of the orders that they can meet in (Lincheck chooses them). */
+/** Uses Lincheck to explore thread interleavings at the points where the log's threads share state. */
 class HandOverConcurrencyTest {
     private static final int ORDERS = 1_000;
 
-    /** The log's loop, as far as the inbox knows it: turns that were asked for, and what they take. */
+    /** A minimal model of the log's event loop: it counts requested wakeups and the entries taken from the queue. */
     private static final class Log {
         private final boolean asksFirst;
         private final AppendQueue inbox = new AppendQueue(10, 1_000);
@@ -29,7 +29,7 @@ class HandOverConcurrencyTest {
             }
         }
 
-        /** {@link LogWriter} says that it came before it takes; the other order is wrong. */
+        /** {@link LogWriter} clears the wakeup flag before it drains the queue. The reverse order can lose a wakeup. */
         private void turnIfAsked() {
             if (turns.get() == 0) {
                 return;

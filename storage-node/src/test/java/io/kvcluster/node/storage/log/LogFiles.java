@@ -1,6 +1,6 @@
 package io.kvcluster.node.storage.log;
 
-/** Where tests find the files of a log: to damage them, or to see that they are there. */
+/** Gives tests the paths of log files, so that they can damage the files or check that they exist. */
 public final class LogFiles {
     public static final String DIRECTORY = SegmentFile.DIRECTORY;
 
@@ -15,12 +15,12 @@ public final class LogFiles {
         return SegmentFile.path(number, SegmentIndex.SUFFIX);
     }
 
-    /** @param name without its directory */
+    /** @param name file name without its directory */
     public static boolean isSegment(String name) {
         return SegmentFile.number(name) > 0;
     }
 
-    /** The largest payload of an entry that compaction can still write again. */
+    /** Returns the largest entry payload that compaction can still relocate. */
     public static int largestPayload(int segmentBytes) {
         return segmentBytes
                 - SegmentHeader.BYTES

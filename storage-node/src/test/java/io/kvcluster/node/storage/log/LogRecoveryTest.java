@@ -14,7 +14,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Recovery of crafted logs: what is kept, where the log goes on, and under which numbers. */
+/**
+ * Recovery of crafted logs: the entries that are kept, the position where the log continues, and the LSNs that it uses.
+ */
 class LogRecoveryTest {
     private static final LogFormats FORMATS = new LogFormats(42, List.of(TestEntry.values()));
     private static final long STORE = 7;
@@ -31,7 +33,7 @@ class LogRecoveryTest {
         return new LogRecovery(disk, FORMATS, STORE, 3, SEGMENT_BYTES).recover(Optional.empty());
     }
 
-    /** A segment written by hand. */
+    /** Writes a segment file directly, bypassing the log. */
     private final class Crafted {
         private final LogFormat format;
         private final DiskFile file;
@@ -64,7 +66,7 @@ class LogRecoveryTest {
             return this;
         }
 
-        /** One record of its own group. */
+        /** Writes a batch that contains one record with a value of the given size. */
         private Crafted large(long durableLsn, long lsn, int bytes) throws IOException {
             group.reset(position);
             byte[] payload = TestEntry.payload("key-" + lsn, bytes);
@@ -76,7 +78,7 @@ class LogRecoveryTest {
             return this;
         }
 
-        /** A lost page's zeroes. */
+        /** Leaves a range of zeroes, as a lost page would. */
         private Crafted zeroes(int bytes) {
             position += bytes;
             return this;
@@ -158,7 +160,7 @@ class LogRecoveryTest {
         assertThat(log.damages()).isEmpty();
     }
 
-    /** A group's log would have a hole, as if an acknowledged entry was lost. */
+    /** Otherwise a Raft log would have a gap, as if an acknowledged entry had been lost. */
     @Test
     void afterAHoleInTheTailNothingIsKeptThatRestsOnWhatWasBefore() throws Exception {
         first().group(0, 1)
@@ -204,7 +206,10 @@ class LogRecoveryTest {
         assertThat(log.damages()).isEmpty();
     }
 
-    /** The power went when the name of a later segment was on the disk and the removal of the copied one was not. */
+    /**
+     * The power failed after a later segment's directory entry became durable, but before the deletion of the copied
+     * segment did.
+     */
     @Test
     void aCopiedSegmentThatIsBackBesideLaterOnesIsAnOrphan() throws Exception {
         Crafted one = first().group(0, 1, 2);
@@ -276,10 +281,8 @@ class LogRecoveryTest {
 
         assertThat(log.damages()).hasSize(1);
         assertThat(log.active().number()).isEqualTo(3);
-        assertThat(log.lastLsn())
-                .as("numbers that were given are not given again")
-                .isEqualTo(1);
-        assertThat(log.hlcFloor()).as("nor are stamps").isEqualTo(60);
+        assertThat(log.lastLsn()).as("LSNs are not reused").isEqualTo(1);
+        assertThat(log.hlcFloor()).as("HLC timestamps are not reused").isEqualTo(60);
     }
 
     @Test
@@ -336,7 +339,7 @@ class LogRecoveryTest {
 
         assertThat(active(log)).isEqualTo(expected);
         assertThat(log.position())
-                .as("everything lies where space was allocated, and fewer heads are needed than before")
+                .as("the copy fits the allocated space and needs fewer batch headers")
                 .isLessThan(old.end())
                 .isLessThanOrEqualTo((int) log.active().file().length());
         assertThat(log.active().file().length()).isBetween((long) log.position(), log.position() + 4_096L);
@@ -532,7 +535,7 @@ class LogRecoveryTest {
         assertThat(gaps.presentBefore(5)).isEqualTo(5);
         assertThat(gaps.contains(1)).isFalse();
         assertThat(gaps.with(null, segments.getFirst(), 8).gaps())
-                .as("the first goes too")
+                .as("the first segment is removed too")
                 .containsExactly(new SegmentGaps.Gap(0, 0, 0, 1, 4, 49, 8));
     }
 }

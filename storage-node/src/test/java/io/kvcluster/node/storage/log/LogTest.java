@@ -20,7 +20,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A log whose only user keeps counters in it: what a user registers is all that the log needs to know. */
+/**
+ * Tests the log with a single user that stores counters. The log needs to know nothing beyond what the user registers.
+ */
 class LogTest {
     private static final int SEGMENT_BYTES = 16 << 10;
     private static final int PADDING = 200;
@@ -34,7 +36,7 @@ class LogTest {
     private enum CounterType implements EntryType {
         /** u32 counter, u64 value, padding. */
         SET(12),
-        /** The same, in a form that a later version brings. */
+        /** The same payload as an entry type of a future format version. */
         SET_LATER(13) {
             @Override
             public int minFormatVersion() {
@@ -61,7 +63,7 @@ class LogTest {
         }
     }
 
-    /** The newest value of each counter, and where it lies. */
+    /** Tracks the latest value and log location of each counter. */
     private final class Counters implements LogUser, EntryVisitor {
         private final Map<Integer, IndexedEntry> newest = new TreeMap<>();
 
@@ -161,7 +163,7 @@ class LogTest {
         environment.runUntil(() -> durable[0]);
     }
 
-    /** @return whether it is durable */
+    /** @return a flag that becomes true when the entry is durable */
     private boolean[] append(EntryType type, int counter, long value) {
         byte[] payload = ByteBuffer.allocate(Integer.BYTES + Long.BYTES + PADDING)
                 .putInt(counter)
@@ -206,7 +208,7 @@ class LogTest {
         }
     }
 
-    /** Three that come together show that there are more callers than one. */
+    /** The initial batch of three entries shows the log that there are concurrent callers. */
     @Test
     void whileProcessorsAreBusyEntriesThatFollowCloselyAreOneGroup() throws Exception {
         open();
@@ -218,7 +220,7 @@ class LogTest {
     }
 
     private List<Integer> groupsOfThreeAtOnceAndTwoThatFollow() {
-        for (int write = 0; write < 12; write++) { // the log looks at the processors while it has work
+        for (int write = 0; write < 12; write++) { // The log samples CPU load only while it has work.
             set(CounterType.SET, 1, write);
             environment.runFor(40_000_000);
         }

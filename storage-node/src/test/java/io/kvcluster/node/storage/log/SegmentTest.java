@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** What holds for a single segment: its header, who reads it, what its summary may deny. */
+/** Tests of a single segment: its header, its reader reference count and its summary. */
 class SegmentTest {
     @Test
     void aSegmentOfANewerFormatIsRefused() throws Exception {

@@ -2,7 +2,7 @@ package io.kvcluster.node.storage.log;
 
 import java.nio.ByteBuffer;
 
-/** What tests of the log keep in it: u16 key length, key, value. */
+/** Entry types for log tests. The payload is a u16 key length, the key and the value. */
 enum TestEntry implements EntryType {
     KEYED(2),
     CHAINED(8);
@@ -43,7 +43,7 @@ enum TestEntry implements EntryType {
                 .array();
     }
 
-    /** Nobody hears of its end. */
+    /** Returns a keyed entry without a completion callback. */
     static LogEntry entry(int partition, long hlc, byte[] payload) {
         return KEYED.with(partition, hlc, payload);
     }
