@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys by prefix over all partitions, from whole nodes. */
+/** Tests the prefix search across all partitions on real nodes. */
 class FindKeysIT {
     @TempDir
     private Path directory;
@@ -120,7 +120,7 @@ class FindKeysIT {
         }
     }
 
-    /** All pages. */
+    /** Returns the keys of all pages. */
     private static List<String> find(ThreeNodes nodes, int node, String prefix, int limit) {
         List<String> keys = new ArrayList<>();
         ByteString after = ByteString.EMPTY;

@@ -18,8 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Programs that know of the cluster what docs/reference/errors.md says: each puts, deletes and gets hot keys at quorum, at any node, over plain HTTP.
- * What they are told of versions is judged at once.
+ * HTTP clients that rely only on docs/reference/errors.md. Each one puts, deletes and gets hot keys at quorum on random
+ * nodes. Every returned version is checked immediately: it must identify one write, and a write's version must exceed
+ * those of the writes that completed before it.
  */
 final class HttpWriters {
     private static final Pattern VERSION = Pattern.compile("\"version\":\"(\\d+)\"");
@@ -36,13 +37,13 @@ final class HttpWriters {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
 
-    /** All that was told of one key. */
+    /** The versions that responses have reported for one key. */
     private static final class Key {
         final Map<Long, String> written = new ConcurrentHashMap<>();
         final AtomicLong greatest = new AtomicLong();
     }
 
-    /** @param nodes their addresses */
+    /** @param nodes the addresses of the nodes */
     HttpWriters(List<String> nodes, int clients, int hotKeys) {
         this.nodes = nodes;
         this.keys = new Key[hotKeys];
@@ -55,12 +56,12 @@ final class HttpWriters {
         }
     }
 
-    /** The first thing that must not be; later ones are not looked for. */
+    /** Returns the first violation. The clients stop when one is found. */
     Optional<String> violation() {
         return Optional.ofNullable(violation.get());
     }
 
-    /** Whether the node gives an answer to a read at quorum now. */
+    /** Returns whether the node currently serves a quorum read. */
     boolean isServed(String node) {
         try {
             URI uri = URI.create("http://" + node + ":8080/kv/" + KEY + "0?consistency=quorum&timeout=1s");
@@ -106,7 +107,7 @@ final class HttpWriters {
                     read(uri, keys[key]);
                 }
             } catch (IOException killed) {
-                // nobody knows what became of it: a read may still show it, under a version of its own
+                // The outcome is unknown. A later read may still return this write, with its own version.
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 return;

@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole nodes over real sockets and real files. */
+/** Tests complete nodes with real sockets and files. */
 class NodeIT {
     private static final List<Consistency> LEVELS =
             List.of(Consistency.ONE, Consistency.EVENTUAL, Consistency.QUORUM, Consistency.ALL);
@@ -98,7 +98,7 @@ class NodeIT {
                             .build());
             NodeStatus before = nodes.status(1);
             assertThat(before.getFollowsMoves())
-                    .as("said, not concluded from a version")
+                    .as("reported explicitly, not inferred from the release")
                     .isTrue();
             nodes.stop(1);
             assertThat(nodes.kv(0)
@@ -119,7 +119,7 @@ class NodeIT {
             awaitServing(nodes);
             NodeStatus after = nodes.status(1);
             assertThat(after.getStoreId()).isEqualTo(before.getStoreId());
-            assertThat(after.getIncarnation()).as("it was stopped in order").isEqualTo(before.getIncarnation());
+            assertThat(after.getIncarnation()).as("the shutdown was graceful").isEqualTo(before.getIncarnation());
             assertThat(nodes.kv(1)
                             .get(GetRequest.newBuilder()
                                     .setKey(bytes("k"))

@@ -22,11 +22,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Storage nodes as processes of their own without any Kubernetes, for measurements: starts them on loopback addresses, plays
- * the operator's part of their first ring, says "ready", and ends them when its input ends.
+ * Runs storage nodes as separate processes without Kubernetes, for benchmarks and tests. The main method starts them on
+ * loopback addresses, pushes the first ring as the operator would, prints "ready", and stops them when standard input
+ * is closed.
  */
 final class NodeProcesses implements AutoCloseable {
-    /** A single leader takes all writes, and so many copies make one. */
+    /** System property that selects single-leader mode. Its value is the write quorum. */
     private static final String COPIES = "kvcluster.bench.copies";
 
     private static final int PARTITIONS = 64;
@@ -36,12 +37,16 @@ final class NodeProcesses implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    /** @param subnet "127.x.y" */
+    /** @param subnet the first three octets of the nodes' addresses, "127.x.y" */
     NodeProcesses(String subnet) {
         this.subnet = subnet;
     }
 
-    /** Arguments: directory, number of nodes (1..9), subnet "127.x.y", then the flags of the nodes' JVMs; "{node}" in them becomes its number. With -Dprogram=FILE that program is a node instead, and takes its flags from JAVA_OPTS. */
+    /**
+     * Arguments: directory, number of nodes (1..9), subnet "127.x.y", then the JVM flags of the nodes. "{node}" in a
+     * flag is replaced with the node's index. With -Dprogram=FILE, each node runs that executable instead and takes its
+     * flags from JAVA_OPTS.
+     */
     public static void main(String... args) throws Exception {
         try (NodeProcesses all = new NodeProcesses(args[2])) {
             all.start(Path.of(args[0]), Integer.parseInt(args[1]), List.of(args).subList(3, args.length));
@@ -55,7 +60,11 @@ final class NodeProcesses implements AutoCloseable {
         }
     }
 
-    /** With their first ring. @param flags of their JVMs */
+    /**
+     * Starts the nodes and pushes the first ring.
+     *
+     * @param flags JVM flags for each node
+     */
     void start(Path directory, int nodes, List<String> flags) throws IOException, InterruptedException {
         Files.createDirectories(directory);
         for (int node = 0; node < nodes; node++) {
@@ -64,7 +73,7 @@ final class NodeProcesses implements AutoCloseable {
         firstRing(nodes);
     }
 
-    /** kill -9, and another process on the same data. */
+    /** Kills the node with SIGKILL and starts a new process on the same data directory. */
     void killAndStart(Path directory, int node, List<String> flags) throws IOException, InterruptedException {
         processes.get(node).destroyForcibly().waitFor();
         processes.set(node, startOne(directory, node, flags));
@@ -115,7 +124,10 @@ final class NodeProcesses implements AutoCloseable {
         return builder.start();
     }
 
-    /** Without the tests' own classes, as in the image; or that of another build, by a property. */
+    /**
+     * Returns this class path without the test classes, as in the image. The property nodes.classpath selects another
+     * build instead.
+     */
     private static String nodeClassPath() {
         String other = System.getProperty("nodes.classpath", "");
         if (!other.isEmpty()) {

@@ -17,14 +17,14 @@ import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real jars, made of the example's classes. */
+/** Loads real jars that are built from the classes of the example resolver. */
 class ResolverJarsTest {
     private static final String EXAMPLE = LinesUnion.class.getName();
 
     @TempDir
     Path directory;
 
-    /** A jar with the example's class that names these classes as resolvers. */
+    /** Writes a jar that contains the example resolver and has {@code services} as its service provider file. */
     static void jar(Path file, String services) throws IOException {
         String classFile = EXAMPLE.replace('.', '/') + ".class";
         try (OutputStream out = Files.newOutputStream(file);

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that ask for large values and do not read them, before a node with as little memory as the image gives the smallest pod. */
+/**
+ * Tests clients that request large values and never read them. The node has the memory limits that the image sets for
+ * the smallest pod.
+ */
 class SlowReadersIT {
     private static final int CLIENTS = 150;
     private static final ByteString LARGE = ByteString.copyFromUtf8("large");
@@ -106,7 +109,7 @@ class SlowReadersIT {
         othersAreServed();
     }
 
-    /** Small values at once, large ones after a few tries. */
+    /** Asserts that small reads succeed on the first attempt and that a large read succeeds eventually. */
     private void othersAreServed() throws Exception {
         for (int i = 0; i < 200; i++) {
             assertThat(within(30)
@@ -141,7 +144,7 @@ class SlowReadersIT {
         return other.withDeadlineAfter(seconds, TimeUnit.SECONDS);
     }
 
-    /** From a connection of its own, and never wants the answer. */
+    /** Sends the request on a new connection and never reads the response. */
     private <Q, A> void ask(MethodDescriptor<Q, A> method, Q question) {
         ClientCall<Q, A> call = channel().newCall(method, CallOptions.DEFAULT);
         call.start(new ClientCall.Listener<>() {}, new Metadata());

@@ -20,14 +20,17 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Three whole nodes in this process, each on a loopback address of its own, and the operator's part of their first ring. */
+/**
+ * Runs three complete nodes in this process, each on its own loopback address, and pushes their first ring as the
+ * operator would.
+ */
 final class ThreeNodes implements AutoCloseable {
     private final Path directory;
     private final String subnet;
     private final Node[] nodes = new Node[3];
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    /** @param subnet "127.x.y": addresses .1 to .3 of it are used */
+    /** @param subnet "127.x.y"; the nodes use the addresses .1 to .3 */
     ThreeNodes(Path directory, String subnet) {
         this.directory = directory;
         this.subnet = subnet;
@@ -60,7 +63,7 @@ final class ThreeNodes implements AutoCloseable {
         nodes[node] = null;
     }
 
-    /** Asks each who it is, makes the first ring, pushes it with the addresses. */
+    /** Reads each node's identity, creates the first ring and pushes it with address hints. */
     Ring firstRing(String conflictResolution) {
         List<NodeStatus> statuses =
                 IntStream.range(0, nodes.length).mapToObj(this::status).toList();

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole nodes beside a tracer that keeps everything: one trace over all nodes that had a part in an operation. */
+/**
+ * Runs complete nodes with an in-memory tracer. An operation must produce one trace that spans all participating nodes.
+ */
 class TracingIT {
     @RegisterExtension
     static final OpenTelemetryExtension KEPT = OpenTelemetryExtension.create();

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Twelve programs write eight keys over HTTP while nodes are killed, and no version names two writes. For {@code -Dversions.seconds}, 10
- * without it.
+ * Checks that no two writes share a version while twelve HTTP clients write eight keys and nodes are killed. Runs for
+ * {@code -Dversions.seconds} seconds (default 10).
  */
 class VersionsIT {
     private static final int SECONDS = Integer.getInteger("versions.seconds", 10);
-    /** Between the end of one kill and the next. */
+    /** Minimum time between the recovery from one kill and the next kill. */
     private static final int PAUSE_SECONDS = Math.min(8, SECONDS / 3);
 
     private static final int PATIENCE_SECONDS = 180;
@@ -60,7 +60,7 @@ class VersionsIT {
         }
     }
 
-    /** By all: a second kill before that would leave no quorum. */
+    /** Waits until all nodes serve reads. An earlier second kill would leave no quorum. */
     private static void awaitServed(HttpWriters writers, List<String> addresses) {
         Awaitility.await("every node serves")
                 .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)

@@ -165,7 +165,7 @@ class NodeAdminServiceIT {
             many.addHints(hint(storeId("b"), "127.0.0.2"));
         }
         assertThat(node().pushRing(many.build()).getMessage()).isEqualTo("hints has 1025 entries, more than 1024");
-        assertThat(keeper.current()).as("nothing of it was used").isNull();
+        assertThat(keeper.current()).as("no rejected ring was adopted").isNull();
     }
 
     @Test

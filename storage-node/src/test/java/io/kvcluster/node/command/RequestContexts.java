@@ -2,11 +2,11 @@ package io.kvcluster.node.command;
 
 import org.jspecify.annotations.Nullable;
 
-/** Contexts of requests in tests. */
+/** Creates request contexts for tests. */
 public final class RequestContexts {
     private RequestContexts() {}
 
-    /** Of a client's own request, without any other option. */
+    /** Returns the context of a direct client request with no other options. */
     public static RequestContext of(@Nullable ConsistencyLevel level, long deadlineNanos) {
         return new RequestContext(level, deadlineNanos, "", false, null);
     }

@@ -64,14 +64,14 @@ class AddressBookTest {
     @Test
     void hintsComeFirstAndTheRingsAddressStays() {
         hint(Map.of(storeId("b"), "127.0.0.2"));
-        assertThat(told).as("no ring, nobody to link with").isEmpty();
+        assertThat(told).as("no targets without a ring").isEmpty();
         adopt("a", "b", "c");
         assertThat(addressesOf("b")).containsExactly("127.0.0.2", "b.demo-nodes.default.svc");
         hint(Map.of(storeId("b"), "127.0.0.9"));
         assertThat(addressesOf("b")).containsExactly("127.0.0.9", "b.demo-nodes.default.svc");
         int before = told.size();
         hint(Map.of(storeId("b"), "127.0.0.9"));
-        assertThat(told).as("nothing new is not told").hasSize(before);
+        assertThat(told).as("unchanged targets are not published again").hasSize(before);
     }
 
     @Test

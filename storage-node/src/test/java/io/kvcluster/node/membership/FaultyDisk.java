@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A disk whose changes are written down, and whose n-th change fails, with all that follow. */
+/** A disk that records its mutations and fails all of them after the first {@code failAt}. */
 final class FaultyDisk implements Disk {
     private final Disk real;
     private final int failAt;

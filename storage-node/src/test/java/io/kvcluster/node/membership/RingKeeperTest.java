@@ -184,7 +184,7 @@ class RingKeeperTest {
             assertRefused(offer(two), Cause.NOT_READY, "ring.json could not be persisted", "injected");
             assertThat(keeper.current().table()).as("after failure %d", failAt).isEqualTo(one);
             if (failAt == 5) {
-                break; // renamed: whether the name is durable nobody knows, so a restart may find either.
+                break; // The rename may or may not be durable, so a restart may find either ring.
             }
             assertThat(Files.readString(directory.resolve("ring.json"))).isEqualTo(RingJson.write(one));
         }
@@ -244,7 +244,7 @@ class RingKeeperTest {
         RingTable one = first("a", "b", "c");
         keeper.onRingReported(storeId("b"), 1, "whatever");
         world.runForMillis(1);
-        assertThat(keeper.forks()).as("without a ring there is none").isZero();
+        assertThat(keeper.forks()).as("no fork without a ring").isZero();
         offer(one);
         for (int i = 0; i < 10; i++) {
             keeper.onRingReported(storeId("b"), 1, one.getHash());
@@ -296,7 +296,7 @@ class RingKeeperTest {
         assertThat(heard).hasSize(3).last().isInstanceOf(Membership.NotInRing.class);
     }
 
-    /** Or it would offer what it still holds to replicas of long ago, for ever. */
+    /** Otherwise it would keep offering its remaining data to the replicas of an outdated ring. */
     @Test
     void whoWasAMemberGoesOnWithTheRingsOfItsClusterAlsoAfterARestart() throws IOException {
         RingTable one = first("a", "b", "c");
@@ -312,7 +312,9 @@ class RingKeeperTest {
         assertThat(keeper.membership()).isInstanceOf(Membership.NotInRing.class);
     }
 
-    /** The ring after {@code before}, without its first member: all partitions on the other two. */
+    /**
+     * Returns the successor of {@code before} without its first member. All partitions move to the other two members.
+     */
     private static RingTable.Builder withoutMember(RingTable before) {
         RingTable.Builder table = follow(before).removeMembers(0);
         for (int p = 0; p < table.getPartitionsCount(); p++) {

@@ -1,6 +1,6 @@
 package io.kvcluster.node.membership;
 
-/** An identity in memory. */
+/** An in-memory {@link ClusterIdentity}. */
 public final class TestIdentity implements ClusterIdentity {
     private final String storeId;
     private volatile String clusterId = "";

@@ -9,7 +9,7 @@ import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingJson;
 
-/** Rings of members named a, b, c ..., each partition on three of them. */
+/** Builds rings with members named a, b, c and so on. Each partition has up to three replicas. */
 public final class TestRings {
     public static final String CLUSTER_ID = "6f1de0d6-55a4-4a0f-8a4e-1d6a3d1f7c01";
     public static final String OTHER_CLUSTER_ID = "aaaaaaaa-55a4-4a0f-8a4e-1d6a3d1f7c01";
@@ -52,7 +52,7 @@ public final class TestRings {
         return sealed(table);
     }
 
-    /** The ring after this one, with the same members. */
+    /** Returns the next ring, with the same members. */
     public static RingTable next(RingTable before) {
         return sealed(follow(before));
     }

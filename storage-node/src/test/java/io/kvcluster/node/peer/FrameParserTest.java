@@ -29,7 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FrameParserTest {
     private final Parser<PeerFrame> parser = new FrameParser();
 
-    /** Neighbours differ in every field, so that what one leaves in the common builder would show in the next. */
+    /**
+     * Adjacent messages differ in every field, so state that leaks through the shared builder shows in the next
+     * message.
+     */
     private static PeerFrame frame(int valueBytes) {
         ByteString value = ByteString.copyFrom(new byte[valueBytes]);
         return PeerFrame.newBuilder()
@@ -63,7 +66,7 @@ class FrameParserTest {
         }
     }
 
-    /** Of each kind two in one message, the second of which adds to the first as it does in the generated parser. */
+    /** Each body occurs twice in one message. The second must be merged into the first, as in the generated parser. */
     @Test
     void readsEveryKindOfBody() throws Exception {
         List<Descriptors.FieldDescriptor> bodies =
@@ -122,11 +125,11 @@ class FrameParserTest {
         }
         assertThat(refused).isGreaterThan(bytes.length / 2);
         assertThat(parser.parseFrom(bytes))
-                .as("what was cut off leaves nothing behind")
+                .as("truncated input leaves no state in the parser")
                 .isEqualTo(frame);
     }
 
-    /** Below and above the buffer in which a thread reads. */
+    /** The sizes are below and above the size of the per-thread read buffer. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000, 70_000, 1_000_000})
     void framesOfAnySizeCrossTheMarshaller(int bytes) {

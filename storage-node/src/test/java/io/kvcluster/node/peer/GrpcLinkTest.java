@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When, in a turn of its loop, a link asks for what is to be sent. */
+/** Tests at which point in an event-loop iteration a link collects the messages to send. */
 @Timeout(60)
 class GrpcLinkTest {
     private final List<String> events = new ArrayList<>();
@@ -72,7 +72,10 @@ class GrpcLinkTest {
         }
     }
 
-    /** What one end of a link hears from the turn on in which its first frame arrives. */
+    /**
+     * Runs {@code work} when one end of a link receives its first frame, and returns the events at that end from then
+     * until the link closes.
+     */
     private List<String> turn(boolean dialled, BiConsumer<Loop, Transport.Link<PeerFrame>> work) throws Exception {
         try (EventLoops loops = new EventLoops("link", 1, ended::completeExceptionally);
                 GrpcTransport transport = new GrpcTransport(new GrpcTransport.Config("127.0.0.1", 0, 1), loops)) {

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A peer room over real gRPC with real threads; answers each read with its key. */
+/** A {@link PeerNetwork} on real gRPC and real threads. It responds to each read with the key. */
 final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerRequestHandler, AutoCloseable {
     final String name;
     final SystemEnvironment environment;
@@ -74,7 +74,7 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
         return !report(peer).address().isEmpty();
     }
 
-    /** The record of the answer, or the name of the failure. */
+    /** Completes with the record of the response or the name of the failure. */
     CompletableFuture<String> ask(String peer, String key) {
         return ask(peer, PeerCluster.read(key), 0, 5_000);
     }
@@ -184,7 +184,7 @@ final class GrpcNode implements LocalStoreInfo, RingSource, HlcObserver, PeerReq
         return 0;
     }
 
-    /** As a process that dies: no goodbye beyond what the kernel says. */
+    /** Stops like a crashed process: peers see only that the connections close. */
     @Override
     public void close() {
         transport.close();

@@ -78,11 +78,11 @@ class GrpcPeersIT {
         }
         PeerCounters counters = nodes.getFirst().room.counters();
         assertThat(counters.framesSent.sum())
-                .as("8,000 messages left in batches")
+                .as("8,000 messages were sent in batches")
                 .isLessThan(counters.messagesSent.sum() / 2);
     }
 
-    /** Whoever hears from this node where the other is may not know that name. */
+    /** This node passes the address on to other nodes, which may be unable to resolve the name. */
     @Test
     void whoIsDialledByNameIsReportedByAddress() throws Exception {
         GrpcNode a = node("a", "127.0.0.1", 1);
@@ -123,7 +123,7 @@ class GrpcPeersIT {
                     .hasSize(1024 * 1024 + Integer.toString(i).length());
         }
         assertThat(a.askAndWait("b", "v".repeat(7 * 1024 * 1024))).hasSize(7 * 1024 * 1024);
-        // what seven replicas may have taken of one key while they did not hear of each other
+        // The siblings that seven replicas can accept for one key while they are partitioned from each other.
         int siblings = 7 * Limits.SIBLINGS_BYTES;
         assertThat(a.askAndWait("b", "v".repeat(siblings))).hasSize(siblings);
         assertThat(a.askAndWait("b", "v".repeat(Limits.PEER_MESSAGE_BYTES))).isEqualTo("NOT_SENT");

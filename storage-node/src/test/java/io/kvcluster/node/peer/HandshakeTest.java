@@ -94,7 +94,10 @@ class HandshakeTest {
         assertThat(cluster.get("a").report("b").linkError()).contains("decreased from");
     }
 
-    /** As at a join: a heartbeat is queued already when Hello is said again before it, and what has become durable meanwhile is told first. */
+    /**
+     * Happens during a join: a repeated Hello overtakes a queued heartbeat, so the peer receives the higher durable LSN
+     * first.
+     */
     @Test
     void whatWasQueuedBeforeAHelloIsNoStepBack() {
         cluster.startNode("a", "a", 1).busy = true;
@@ -135,7 +138,7 @@ class HandshakeTest {
         assertThat(a.report("b").linkError()).contains("at this address, but reached store " + storeIdOf("c"));
     }
 
-    /** As long as the ring still names the store that it replaced, that one is dialled at its address. */
+    /** While the ring still lists the replaced store, peers dial it at the address that its successor now uses. */
     @Test
     void aStoreThatTookAnothersPlaceKeepsItsLinkWhileTheOtherIsDialled() {
         Node a = cluster.startNode("a", "a", 1);
@@ -224,7 +227,7 @@ class HandshakeTest {
             twins.world.runForMillis(5_000);
             assertThat(twins.network.open()).as("seed %d: one link", seed).isEqualTo(2);
             assertThat(twins.get("a").tap.dialled)
-                    .as("seed %d: settled at once, by one rule", seed)
+                    .as("seed %d: both sides keep the same link without redialling", seed)
                     .containsExactly("b");
             assertThat(twins.get("b").tap.dialled).containsExactly("a");
             Asked there = twins.get("a").ask("b", "there");
@@ -283,7 +286,7 @@ class HandshakeTest {
         return stranger.welcome ? "welcome" : String.join("; ", stranger.ends);
     }
 
-    /** Speaks the wire by hand: sends one frame to node a and notes what comes. */
+    /** A raw peer that sends one frame to node a and records the reaction. */
     private static final class Stranger implements Transport.Listener<PeerFrame> {
         private final PeerFrame first;
         final List<String> ends = new ArrayList<>();

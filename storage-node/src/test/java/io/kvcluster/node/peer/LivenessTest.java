@@ -63,8 +63,8 @@ class LivenessTest {
     }
 
     /**
-     * A machine loses power and is back at once: its foreground link is replaced for its new incarnation, and the other side still
-     * holds the bulk link of its former life, on which it says nothing and so never hears that it is gone.
+     * A machine loses power and restarts immediately. Its new incarnation replaces the foreground link, but the peer
+     * still holds the old bulk link. The peer sends nothing on that link, so it never detects that the link is dead.
      */
     @Test
     void theBulkLinkOfAFormerLifeMakesRoom() {
@@ -141,7 +141,7 @@ class LivenessTest {
         assertThat(a.report("b").ready()).isTrue();
     }
 
-    /** A store that was restarted does not know it again before it has looked; what it had given up it still has not. */
+    /** A restarted store reports 0 until it has recomputed its drained epoch, but the drained data is still gone. */
     @Test
     void upToWhichRingAPeerGaveUpWhatItLeftNeverGoesBack() {
         cluster.start("a", "b").settled();
@@ -177,7 +177,7 @@ class LivenessTest {
         assertThat(b.room.counters().framesSkewed.sum()).isPositive();
         cluster.world.runForMillis(2_500);
         assertThat(b.room.isUp(storeIdOf("a")))
-                .as("refused frames are no sign of life")
+                .as("rejected frames do not count for liveness")
                 .isFalse();
         a.clock.offsetMillis(0);
         cluster.world.runUntil("UP again", 1_000, () -> b.room.isUp(storeIdOf("a")));

@@ -1,6 +1,6 @@
 package io.kvcluster.node.peer;
 
-/** Breaks a rule, so that ArchitectureTest can show that the rule bites. */
+/** Violates an architecture rule, so that ArchitectureTest can show that the rule detects violations. */
 public final class LooksAtTheClock {
     private LooksAtTheClock() {}
 

@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Asks per second between two peers in one process over loopback gRPC: each of the two askers of one node keeps so many
- * writes of 1 KiB in flight. Arguments: seconds (10), in flight (50), value bytes (1024).
+ * Measures requests per second between two peers in one process over loopback gRPC. Two event loops of one node keep a
+ * fixed total number of writes in flight. Arguments, with defaults: seconds (10), writes in flight (50), value bytes
+ * (1024).
  */
 final class PeerBench {
     private final GrpcNode from;
@@ -99,7 +100,7 @@ final class PeerBench {
                 });
     }
 
-    /** What a replica would say. */
+    /** Returns a replica's acknowledgement of the write. */
     static PeerMessage.Builder written(PeerMessage request) {
         return PeerMessage.newBuilder()
                 .setId(request.getId())

@@ -19,7 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Peer rooms of a whole cluster on virtual time, as a language for tests. */
+/** Test fixture that runs the {@link PeerNetwork} of every node of a cluster in virtual time. */
 public final class PeerCluster {
     public final SimWorld world;
     final SimNetwork<PeerFrame> network;
@@ -31,7 +31,7 @@ public final class PeerCluster {
         network = new SimNetwork<>(world);
     }
 
-    /** Nodes a, b, c ...: their storeIds are in the order of their names. */
+    /** Starts and links the nodes. A store ID is derived from the first letter of the name, so IDs sort like names. */
     public PeerCluster start(String... names) {
         for (String name : names) {
             startNode(name, name, 1);
@@ -46,7 +46,7 @@ public final class PeerCluster {
         return node;
     }
 
-    /** Everybody is told of everybody. */
+    /** Sets all nodes as the targets of every node. */
     void linkAll() {
         List<PeerTarget> targets = nodes.values().stream()
                 .map(node -> new PeerTarget(node.storeId, node.name, List.of(node.address), 1))
@@ -76,7 +76,7 @@ public final class PeerCluster {
         node.askers.forEach(SimLoop::kill);
     }
 
-    /** Nobody hears of it: links with it stay half open. */
+    /** Stops the node without notifying its peers, so their links stay half-open. */
     void losePower(String name) {
         Node node = nodes.remove(name);
         network.vanish(node.address);
@@ -93,7 +93,7 @@ public final class PeerCluster {
         return "%016x".formatted((long) name.charAt(0));
     }
 
-    /** One node: answers each read with its key as the record. */
+    /** A simulated node. It responds to each read with the key as the record. */
     public final class Node implements LocalStoreInfo, RingSource, HlcObserver, PeerRequestHandler {
         final String name;
         final String storeId;
@@ -105,14 +105,17 @@ public final class PeerCluster {
         final SimTransport<PeerFrame> transport;
         final Tap tap;
         public final PeerNetwork room;
-        /** What its stamps follow, were they not as wrong as its clock here: see {@link #current}. */
+        /**
+         * The corrected time that a real node's HLC follows. In this fixture, {@link #current} uses the uncorrected
+         * clock instead.
+         */
         public final CorrectedClock time = new CorrectedClock(clock);
 
         long agreed;
 
         int incarnation;
         long durableLsn = 100;
-        /** Something becomes durable between any two looks. */
+        /** If true, the durable LSN advances each time it is read. */
         boolean busy;
 
         long gaveUpTo;
@@ -123,7 +126,7 @@ public final class PeerCluster {
         final List<PeerMessage> requests = new ArrayList<>();
         final List<Integer> requestBatches = new ArrayList<>();
         boolean answering = true;
-        /** How long an answer takes it. */
+        /** Delay before each response. */
         long thinksMillis;
 
         Node(String name, String address, int incarnation) {
@@ -152,7 +155,7 @@ public final class PeerCluster {
             room.start(this);
         }
 
-        /** As by a signal: nothing of it runs, what the network brings waits. */
+        /** Pauses the node as SIGSTOP does. No task runs, and incoming frames are queued. */
         void pause() {
             loops().forEach(SimLoop::pause);
         }
@@ -293,7 +296,7 @@ public final class PeerCluster {
                         .setRecord(request.getReadRequest().getKey()));
     }
 
-    /** Hears one outcome, and counts how often. */
+    /** Records every outcome of one request, so that tests can check that there is exactly one. */
     static final class Asked implements PeerResponseListener {
         private final SimLoop loop;
         final List<String> heard = new ArrayList<>();
@@ -320,7 +323,7 @@ public final class PeerCluster {
         }
     }
 
-    /** Counts frames and can end links, between a room and its transport. */
+    /** Wraps a node's transport to record the frames that it sends and the addresses that it dials. */
     static final class Tap implements Transport<PeerFrame> {
         private final Transport<PeerFrame> real;
         final List<PeerFrame> sent = new ArrayList<>();
@@ -341,7 +344,7 @@ public final class PeerCluster {
             real.accept(link -> new Heard(acceptor.accepted(new Sent(link))));
         }
 
-        /** Frames with messages other than heartbeats and rings. */
+        /** Returns the sent frames that contain a message other than a heartbeat or ring update. */
         List<PeerFrame> dataFrames() {
             return sent.stream()
                     .filter(frame -> frame.getMessagesList().stream()

@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /**
- * What askers may count on, under seeded faults: links break, partitions come and go, nodes die and return, loops pause.
- * Every ask hears exactly one outcome in time; NOT_SENT is never said of a request that arrived anywhere; an answer is that of
- * its own question.
+ * Checks the guarantees of peer requests under seeded faults: broken links, network partitions, node restarts and
+ * paused loops. Every request gets exactly one outcome in time. A request reported as NOT_SENT never arrived anywhere.
+ * A response belongs to its own request.
  */
 class PeerFaultsTest {
     private static final int SEEDS = 300;
@@ -68,17 +68,19 @@ class PeerFaultsTest {
 
     private void judge(int seed, String key, Asked one, Set<String> arrived, boolean askerLives) {
         if (!askerLives) {
-            assertThat(one.heard).as("seed %d ask %s of a dead node", seed, key).hasSizeLessThanOrEqualTo(1);
+            assertThat(one.heard)
+                    .as("seed %d: request %s from a killed node", seed, key)
+                    .hasSizeLessThanOrEqualTo(1);
             return;
         }
-        assertThat(one.heard).as("seed %d ask %s", seed, key).hasSize(1);
+        assertThat(one.heard).as("seed %d: request %s", seed, key).hasSize(1);
         String outcome = one.heard.getFirst();
         switch (outcome) {
             case "NOT_SENT" ->
                 assertThat(arrived).as("seed %d: %s was NOT_SENT", seed, key).doesNotContain(key);
             case "LOST", "TIMEOUT" -> {}
             default -> {
-                assertThat(outcome).as("seed %d: the answer of %s", seed, key).isEqualTo(key);
+                assertThat(outcome).as("seed %d: the response to %s", seed, key).isEqualTo(key);
                 assertThat(arrived).contains(key);
                 outcome = "answered";
             }
@@ -122,7 +124,7 @@ class PeerFaultsTest {
         }
     }
 
-    /** When the faults end, so do their traces: one link for each pair, and everybody answers. */
+    /** Ends all faults and asserts that the cluster recovers: each pair has one link, and every node responds. */
     private static void healed(PeerCluster cluster, int seed) {
         for (String name : List.of("a", "b", "c")) {
             if (!cluster.nodes.containsKey(name)) {
@@ -144,7 +146,7 @@ class PeerFaultsTest {
                     Asked asked = node.ask(other.name, "healed");
                     cluster.world.runForMillis(500);
                     assertThat(asked.heard)
-                            .as("seed %d: %s asks %s", seed, node.name, other.name)
+                            .as("seed %d: request from %s to %s", seed, node.name, other.name)
                             .containsExactly("healed");
                     assertThat(node.room.isUp(other.storeId)).isTrue();
                 }

@@ -47,7 +47,7 @@ class PeerNetworkTest {
         }
     }
 
-    /** Both dial at once; for a moment there are two links, and the one that was there first is in use by then. */
+    /** Both nodes dial simultaneously. Two links exist briefly, and the first one already carries requests. */
     @Test
     void whatIsAskedWhileADuplicateIsSettledIsAnswered() {
         int settled = 0;
@@ -72,7 +72,10 @@ class PeerNetworkTest {
         assertThat(settled).as("runs that had two links").isGreaterThan(5);
     }
 
-    /** Its peers have given it up meanwhile and dial; it notices that its links are gone, and dials too. */
+    /**
+     * During the pause, the peers close their links and redial. The resumed node detects the closed links and dials
+     * too.
+     */
     @Test
     void whatIsAskedAfterAPauseIsAnsweredOrFailsSoon() {
         for (int seed = 1; seed <= 200; seed++) {
@@ -98,7 +101,7 @@ class PeerNetworkTest {
         }
     }
 
-    /** As after a pause: the thread of the links has much to catch up with, and takes what is asked together with its own Hello. */
+    /** After a pause, the network thread has a backlog and dequeues the request together with its own Hello. */
     @Test
     void whatIsAskedOnALinkBeforeItsHelloHasLeftIsAnswered() {
         Node accepts = cluster.startNode("a", "a", 1);
@@ -113,14 +116,16 @@ class PeerNetworkTest {
         assertThat(asked.heard).containsExactly("k");
     }
 
-    /** A node of an earlier release lets others travel with it. */
+    /** An older release sends other messages in the same frame as its Hello. */
     @Test
     void whatComesWithAHelloIsHeard() {
         assertThat(askedByAnEarlierRelease(read("k").setId(9)))
                 .contains(PeerCluster.answerTo(read("k").setId(9).build()).build());
     }
 
-    /** Its link would end for an answer that is larger than it takes, and all that waits on it would be lost. */
+    /**
+     * An oversized response would make the older release close the link and lose all requests that are pending on it.
+     */
     @Test
     void anEarlierReleaseIsRefusedWhatIsTooLargeForIt() {
         String large = "k".repeat(Limits.PEER_FRAME_BYTES - 20);
@@ -131,7 +136,7 @@ class PeerNetworkTest {
                         answer -> assertThat(answer.getReadAnswer().getStatus()).isEqualTo(PeerStatus.PEER_FAILED));
     }
 
-    /** It looks for partition and deadline of a request in the body, and nowhere else. */
+    /** An older release reads the partition and deadline only from the request body. */
     @Test
     void anEarlierReleaseIsAskedInItsOwnForm() {
         List<PeerFrame> heard = new ArrayList<>();
@@ -172,7 +177,7 @@ class PeerNetworkTest {
                 .toList();
     }
 
-    /** @param asked comes with its Hello */
+    /** @param asked requests that the older release sends with its Hello */
     private Node linkedWithAnEarlierRelease(List<PeerFrame> heard, PeerMessage.Builder... asked) {
         Node dials = cluster.startNode("b", "b", 1);
         cluster.network.join("a").accept(link -> new Transport.Listener<>() {
@@ -238,7 +243,9 @@ class PeerNetworkTest {
         for (int i = 0; i < 300; i++) {
             assertThat(asked.get(i).heard).containsExactly("k" + i);
         }
-        assertThat(a.tap.dataFrames()).as("frames grow instead of their number").hasSizeLessThan(40);
+        assertThat(a.tap.dataFrames())
+                .as("frames get larger, not more numerous")
+                .hasSizeLessThan(40);
     }
 
     @Test
@@ -273,7 +280,7 @@ class PeerNetworkTest {
         cluster.world.runForMillis(1);
         long refused =
                 asked.stream().filter(one -> one.heard.contains("NOT_SENT")).count();
-        // 16 frames of one message each fill the link's window, 10 wait.
+        // 16 single-message frames fill the link's window, and 10 messages are queued.
         assertThat(refused).isEqualTo(60 - 26);
         assertThat(a.room.counters().requestsNotSent.sum()).isEqualTo(refused);
         assertThat(a.room.queuedMessages()).isEqualTo(10);
@@ -283,7 +290,7 @@ class PeerNetworkTest {
         cluster.network.heal("a", "b");
         cluster.world.runForMillis(1_000);
         assertThat(cluster.get("b").requests)
-                .as("what nobody waits for any more is not sent")
+                .as("expired requests are not sent")
                 .hasSize(16);
     }
 
@@ -380,7 +387,7 @@ class PeerNetworkTest {
             cluster.network.breakLinks("a", "b");
             cluster.world.runForMillis(1);
         }
-        assertThat(cluster.get("b").tap.dialled).as("b was told of nobody").isEmpty();
+        assertThat(cluster.get("b").tap.dialled).as("b has no targets").isEmpty();
     }
 
     @Test

@@ -176,7 +176,7 @@ class RequestTableTest {
         assertThat(PeerRejections.newerRing(refusal)).isEqualTo(ring.table());
     }
 
-    /** Which looks for the status, and for the ring, in the answer to its request. */
+    /** An older release reads the status and the ring from the response body that matches its request. */
     @Test
     void anEarlierReleaseIsRefusedInItsOwnForm() {
         PeerMessage earlier = read(0).clearDeadlineMillis().build();
@@ -188,7 +188,7 @@ class RequestTableTest {
         assertThat(PeerRejections.newerRing(refusal)).isEqualTo(ring.table());
     }
 
-    /** By this rule a node knows answers from requests. */
+    /** Nodes use this rule to distinguish responses from requests. */
     @Test
     void aRequestHasAnOddNumberAndItsAnswerTheNextOne() {
         for (BodyCase kind : BodyCase.values()) {

@@ -41,7 +41,9 @@ class RingGossipTest {
         assertThat(cluster.get("b").offeredRings).hasSize(1);
         cluster.get("a").tap.sent.clear();
         cluster.world.runForMillis(5_000);
-        assertThat(cluster.get("a").tap.sent).as("and it is quiet again").hasSizeLessThan(25);
+        assertThat(cluster.get("a").tap.sent)
+                .as("traffic returns to the heartbeat rate")
+                .hasSizeLessThan(25);
     }
 
     @Test
@@ -66,7 +68,7 @@ class RingGossipTest {
         cluster.linkAll();
         cluster.world.runForMillis(50);
         assertThat(b.offeredRings)
-                .as("both dialled: on either link once at most")
+                .as("both dialled, so at most once per link")
                 .hasSizeBetween(1, 2)
                 .containsOnly(storeIdOf("a") + "@3");
     }

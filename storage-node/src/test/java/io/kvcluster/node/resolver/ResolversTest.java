@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a resolver does, the caller hears in time, and on its loop. */
+/** Checks that the caller gets a result in time and on its own loop, however the resolver behaves. */
 class ResolversTest {
     private static final Key KEY = Key.of("k");
 
@@ -202,7 +202,7 @@ class ResolversTest {
     void whenEveryThreadIsHeldByACallThatDoesNotEndNobodyWaitsForTheLimit() {
         List<Integer> heardInside = new ArrayList<>();
         merge = (left, right) -> {
-            // while this call runs its limit passes
+            // The time limit expires while this call runs.
             timers.removeFirst().run();
             if (heardInside.size() < Resolvers.THREADS - 1) {
                 heardInside.add(1);

@@ -37,7 +37,7 @@ class AdmissionControlTest {
         admission.tryAdmit();
         admission.close();
         assertThat(admission.tryAdmit()).isEqualTo(AdmissionControl.Decision.CLOSED);
-        assertThat(admission.rejections()).as("closing is no overload").isZero();
+        assertThat(admission.rejections()).as("not counted as overload").isZero();
         assertThat(admission.awaitIdle(Duration.ZERO)).isFalse();
         admission.release(0);
         assertThat(admission.awaitIdle(Duration.ZERO)).isTrue();

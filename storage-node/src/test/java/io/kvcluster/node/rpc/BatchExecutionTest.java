@@ -92,7 +92,7 @@ class BatchExecutionTest {
                 .allMatch(outcome -> outcome instanceof Outcome.NotApplied refused
                         && refused.reason() == Reason.BATCH_TOO_LARGE
                         && refused.message().contains("4194304"));
-        assertThat(asked).as("those that cannot be returned are not read").hasValue(5);
+        assertThat(asked).as("reads beyond the size limit are not executed").hasValue(5);
     }
 
     @Test

@@ -20,7 +20,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A store that is a map: what room rpc hands commands to in its tests. Can be told to answer otherwise, later, or never. */
+/**
+ * A map-backed command handler for the tests of the rpc package. A test can make it return another outcome, respond
+ * later or never respond.
+ */
 public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
     public static final Outcome.ServingInfo SERVICE = new Outcome.ServingInfo("demo-0", ConsistencyLevel.QUORUM, 2, 7);
 
@@ -35,7 +38,7 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
         behaviour.accept(command, done);
     }
 
-    /** All keys are in partition 0; this node has no copy of the others. */
+    /** All keys are in partition 0. This node is not a replica of any other partition. */
     @Override
     public void list(KeyLister.Query question, Consumer<KeyLister.Result> done) {
         if (question.partition() > 0) {
@@ -57,7 +60,7 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
                 new KeyLister.Source("00000000000000a1", 7, false, false)));
     }
 
-    /** A page ends where its limit does, as if a deleted key followed. */
+    /** A full page always has a continuation key, even if no live key follows, as when the next key is deleted. */
     @Override
     public void find(KeyFinder.Query question, Consumer<KeyFinder.Result> done) {
         List<Key> found = values.keySet().stream()
@@ -85,7 +88,7 @@ public final class MapHandler implements CommandHandler, KeyLister, KeyFinder {
         values.clear();
     }
 
-    /** Another than the usual outcome for some commands. */
+    /** Overrides the outcome of each command for which the function returns a non-null value. */
     public void when(Function<Command, Outcome> usual) {
         behaviour = (command, done) -> {
             Outcome outcome = usual.apply(command);

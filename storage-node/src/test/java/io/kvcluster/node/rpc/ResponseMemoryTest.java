@@ -46,7 +46,7 @@ class ResponseMemoryTest {
         assertThat(other.tryReserve(MIB)).isFalse();
         assertThat(other.tryReserve(1_000)).isTrue();
         assertThat(memory.rejections()).isEqualTo(1);
-        assertThat(cut).as("nobody was slow for long").isEmpty();
+        assertThat(cut).as("no client has stalled for long enough").isEmpty();
     }
 
     @Test

@@ -31,12 +31,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Both servers on free loopback ports before a map, and everything that a test may change about the node behind them. */
+/**
+ * Runs the gRPC and HTTP servers on free loopback ports, backed by a {@link MapHandler}. Tests change the node's state
+ * through the public fields.
+ */
 public final class RpcFixture implements AutoCloseable {
-    /** For bodies that must arrive, also on a busy machine. */
+    /** Limits with a body timeout that is long enough for a busy machine. */
     public static final RpcLimits PATIENT = limits(64, 64L * 1024 * 1024, Duration.ofSeconds(10));
 
-    /** For bodies that never arrive. */
+    /** Limits with a short body timeout, for tests of bodies that never arrive. */
     public static final RpcLimits LIMITS = limits(64, 64L * 1024 * 1024, Duration.ofMillis(300));
 
     public static final Clock CLOCK = new SystemClock();
@@ -58,7 +61,7 @@ public final class RpcFixture implements AutoCloseable {
     public final MapHandler store = new MapHandler();
     public volatile boolean ring = true;
     public volatile boolean moving;
-    /** Of a cluster with a single leader. */
+    /** The leader's name in single-leader mode, or null in leaderless mode. */
     public volatile @Nullable String leader;
 
     public volatile HealthView.Health health = new HealthView.Health(NodeStatus.Phase.SERVING, "");
@@ -85,7 +88,7 @@ public final class RpcFixture implements AutoCloseable {
                 ListenAddresses.of(free), backend, CLOCK, limits, new HttpOrigins(Set.of("https://shop.example")));
     }
 
-    /** With as much memory for responses as for requests. */
+    /** Returns limits that allow the same amount of memory for responses as for requests. */
     public static RpcLimits limits(int requests, long requestBytes, Duration bodyTimeout) {
         return new RpcLimits(requests, requestBytes, requestBytes, requestBytes, bodyTimeout);
     }
@@ -104,7 +107,7 @@ public final class RpcFixture implements AutoCloseable {
         eventLoops.close();
     }
 
-    /** Has partitions 0 and 1. */
+    /** A stub with partitions 0 and 1. */
     private static final class FixedRepair implements RepairAccess {
         @Override
         public RepairResponse startRepair(RepairRequest request) {

@@ -38,7 +38,7 @@ class DeadlineWheelTest {
     @Test
     void eachExpiresOnceAndNeverEarly() {
         add(45);
-        add(30_000); // several turns of the wheel away
+        add(30_000); // several revolutions of the wheel ahead
         add(200);
         world.runForMillis(44);
         assertThat(expired).isEmpty();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The disk of production on a real directory; what the simulated one imitates. */
+/** Tests the production disk on a real directory. {@link SimulatedDisk} imitates this behaviour. */
 class FileDiskTest {
     @TempDir
     private Path directory;

@@ -1,6 +1,9 @@
 package io.kvcluster.node.seams;
 
-/** The power goes before this force of the disk ends: its thread comes back from it no more, the others go on until then. */
+/**
+ * Thrown when power is lost before an fsync completes. The calling thread never returns from the fsync; other threads
+ * run until the power cut.
+ */
 public final class ForceCutOff extends Error {
     private static final long serialVersionUID = 1;
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Timers of a thread of the network, short and long ones: those go different ways. */
+/** Tests the timers of a network event loop. Short and long timers take different code paths. */
 class NetworkLoopTest {
     private static final int SECONDS = 30;
 

@@ -1,6 +1,6 @@
 package io.kvcluster.node.seams;
 
-/** The machine stops. Not an exception: no code under test may survive it. */
+/** Signals a simulated power cut. It is an Error so that the code under test does not catch it. */
 public final class PowerCut extends Error {
     private static final long serialVersionUID = 1;
 }

@@ -1,6 +1,6 @@
 package io.kvcluster.node.seams;
 
-/** The process ended itself. Not an exception: no code under test may survive it. */
+/** Signals that the simulated process halted itself. It is an Error so that the code under test does not catch it. */
 public final class ProcessHalted extends Error {
     private static final long serialVersionUID = 1;
     private final int exitCode;

@@ -1,8 +1,8 @@
 package io.kvcluster.node.seams;
 
-/** A machine's clock: the world's time, a little too fast or too slow, with a wall clock that is set wrong and jumps. */
+/** The clock of a simulated machine: virtual time with a configurable drift and an adjustable wall-clock offset. */
 public final class SimClock implements Clock {
-    /** Where virtual time begins on wall clocks: 2030-01-01. */
+    /** The wall-clock time at which virtual time starts: 2030-01-01. */
     public static final long START_MILLIS = 1_893_456_000_000L;
 
     private final SimWorld world;
@@ -21,7 +21,10 @@ public final class SimClock implements Clock {
         return offsetMillis;
     }
 
-    /** So many millionths too fast. Before the first reading: what was read stays in the past. */
+    /**
+     * Sets how fast the clock runs ahead, in parts per million. Call it before the first reading, or the clock may go
+     * backwards.
+     */
     public void driftPerMillion(long drift) {
         driftPerMillion = drift;
     }
@@ -37,7 +40,7 @@ public final class SimClock implements Clock {
         return world + world / 1_000_000 * driftPerMillion;
     }
 
-    /** How long a duration of this clock is in the world. */
+    /** Converts a duration on this clock to virtual time. */
     long worldNanos(long duration) {
         return duration - duration / 1_000_000 * driftPerMillion;
     }

@@ -5,9 +5,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The world of one process from its start to its end: its loops and threads can be paused, and killed once. */
+/**
+ * The environment of one simulated process, from start to exit. Its loops and workers can be paused and resumed, or
+ * killed permanently.
+ */
 public final class SimEnvironment implements Environment {
-    /** From here on processes may be short of processor time; what earlier seeds found stays as it was. */
+    /**
+     * From this seed on, processes may report a high CPU load. Lower seeds report none, so they still reproduce the
+     * same runs.
+     */
     public static final long FIRST_BUSY_SEED = 1_000_000;
 
     private final SimWorld world;
@@ -20,9 +26,10 @@ public final class SimEnvironment implements Environment {
     private final RandomGenerator loads;
 
     /**
-     * @param name of the process, for chance and for people
-     * @param bootId of the machine: the same until its power is cut
-     * @param onDeath hears what ended the process from within: {@link PowerCut}, {@link ProcessHalted} or a bug
+     * @param name the process name, used to seed random generators and in diagnostics
+     * @param bootId the machine's boot ID, which changes only after a power cut
+     * @param onDeath receives the throwable that terminated the process: {@link PowerCut}, {@link ProcessHalted} or a
+     *     bug
      */
     public SimEnvironment(
             SimWorld world, SimClock clock, Disk disk, String name, String bootId, Consumer<Throwable> onDeath) {
@@ -52,7 +59,7 @@ public final class SimEnvironment implements Environment {
         return made;
     }
 
-    /** One thread, whatever was asked for. */
+    /** Always simulates one thread, regardless of {@code threads}. */
     @Override
     public Worker newWorker(String worker, int threads, int queue) {
         SimLoop loop = newLoop(worker, queue);

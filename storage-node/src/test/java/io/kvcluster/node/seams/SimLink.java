@@ -3,7 +3,7 @@ package io.kvcluster.node.seams;
 import io.kvcluster.node.seams.Transport.Listener;
 import java.util.ArrayDeque;
 
-/** One end of a link: what it sends arrives at the other end in order, each frame after a delay. */
+/** One end of a simulated link. Frames arrive at the other end in order, each after a delay. */
 final class SimLink<F> implements Transport.Link<F> {
     private final SimNetwork<F> network;
     private final String from;
@@ -16,10 +16,13 @@ final class SimLink<F> implements Transport.Link<F> {
     private boolean delivering;
     private boolean wasFull;
 
-    /** Why this end was closed, for the other end to hear after the frames under way; null: they were thrown away. */
+    /**
+     * The close reason, which the other end receives after the in-flight frames. Null while the link is open or if
+     * those frames are discarded.
+     */
     private String parting;
 
-    /** Who hears this end; null until accepted. */
+    /** The transport that owns this end, or null until the link is accepted. */
     SimTransport<F> owner;
 
     Listener<F> dialler;
@@ -62,7 +65,7 @@ final class SimLink<F> implements Transport.Link<F> {
         hear(() -> hears.opened(this));
     }
 
-    /** On the threads of whoever hears this end, in order. */
+    /** Runs a listener callback on the owner's threads, in order. */
     private void hear(Runnable heard) {
         SimTransport<F> hearer = owner;
         if (hearer != null && !hearer.dead) {
@@ -101,12 +104,13 @@ final class SimLink<F> implements Transport.Link<F> {
             return;
         }
         if (other.ended) {
-            // It ended while nothing passed: the kernel over there answers with a reset.
+            // The other end closed during a partition, so its kernel responds with a reset.
             end("connection reset");
             return;
         }
         if (other.owner != null && other.owner.dead) {
-            // Its machine lost power: nobody answers, until a new process at that address knows nothing of this link.
+            // The other machine lost power. There is no response until a new process at that address resets the unknown
+            // connection.
             if (network.isThere(to)) {
                 end("connection reset");
             }
@@ -128,7 +132,7 @@ final class SimLink<F> implements Transport.Link<F> {
         deliverNext();
     }
 
-    /** After a partition. */
+    /** Resumes delivery after a partition heals. */
     void resume() {
         deliverNext();
     }
@@ -152,7 +156,7 @@ final class SimLink<F> implements Transport.Link<F> {
                 return;
             }
             boolean passable = !network.isPartitioned(from, to);
-            // What is under way may still arrive before the end does, or be thrown away by it.
+            // In-flight frames are randomly either delivered before the close or discarded.
             parting = passable && network.flip() ? why : null;
             end(why);
             if (parting != null) {

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
-/** A loop on the virtual-time queue. A killed loop runs nothing more; a paused one keeps what it is given. */
+/** An event loop in virtual time. A killed loop drops its tasks; a paused loop queues them. */
 public final class SimLoop implements Loop {
     private final SimWorld world;
     private final String name;
@@ -15,7 +15,7 @@ public final class SimLoop implements Loop {
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private boolean scheduled;
 
-    /** A task that blocks keeps the loop until then. */
+    /** The time until which a blocking task occupies the loop. */
     private long freeAtNanos;
 
     private boolean current;
@@ -29,8 +29,8 @@ public final class SimLoop implements Loop {
     }
 
     /**
-     * @param worldNanos how long a duration of the node's clock is in the world
-     * @param onDeath hears what a task threw: the power went, the process ended itself, or a bug
+     * @param worldNanos converts a duration on the node's clock to virtual time
+     * @param onDeath receives any throwable from a task: a power cut, a halt or a bug
      */
     SimLoop(SimWorld world, String name, int mailbox, LongUnaryOperator worldNanos, Consumer<Throwable> onDeath) {
         this.world = world;
@@ -91,7 +91,7 @@ public final class SimLoop implements Loop {
         schedule();
     }
 
-    /** What only this loop's tasks may see, seen from outside while nothing runs. */
+    /** Runs the supplier as if on this loop, so that a test can read loop-confined state while no task runs. */
     public <T> T seen(Supplier<T> look) {
         current = true;
         try {

@@ -11,10 +11,12 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The network between simulated nodes, as connections of TCP show it: each frame takes a seeded delay, frames of one link and
- * direction keep their order, those of different links do not, a link takes so many frames before it is not ready. A packet that
- * is lost is sent again by TCP, so a loss shows as a long delay. A partition swallows nothing: what was sent arrives after it
- * heals, unless the link was broken first; so links over it are half open. Nothing arrives twice.
+ * A simulated network with TCP semantics. Each frame has a seeded random delay. Frames are ordered per link and
+ * direction, but not across links, and are never duplicated. A link is not ready while its window of in-flight frames
+ * is full.
+ *
+ * <p>Packet loss appears as a long retransmission delay. A partition drops nothing: frames arrive after it heals,
+ * unless the link breaks first. Links across a partition are therefore half-open.
  */
 public final class SimNetwork<F> {
     private static final long CONNECT_TIMEOUT_NANOS = 2_000_000_000L;
@@ -36,7 +38,7 @@ public final class SimNetwork<F> {
 
     private record Direction(String from, String to) {}
 
-    /** Hears of each frame as it reaches the other machine. {@code link} is the same for both directions of a link. */
+    /** Observes each frame when it reaches its destination. {@code link} is the same for both directions of a link. */
     public interface Arrivals<F> {
         void arrives(long link, String from, String to, F frame);
     }
@@ -51,12 +53,12 @@ public final class SimNetwork<F> {
         maxDelayNanos = max * 1_000;
     }
 
-    /** Frames under way in one direction before the link is not ready. */
+    /** Sets the number of in-flight frames per direction at which a link stops being ready. */
     public void window(int frames) {
         window = frames;
     }
 
-    /** Of a million frames so many need a retransmission. */
+    /** Sets how many frames per million need a retransmission. */
     public void lossPerMillion(int frames) {
         lossPerMillion = frames;
     }
@@ -65,25 +67,25 @@ public final class SimNetwork<F> {
         arrivals = watcher;
     }
 
-    /** The transport of the node at this address; replaces one that was killed. */
+    /** Creates the transport for a node at this address, replacing any previous one. */
     public SimTransport<F> join(String address) {
         return join(address, Runnable::run);
     }
 
-    /** @param threads run what the node's listeners hear, in order; a dead or paused process runs nothing */
+    /** @param threads runs the node's listener callbacks in order; it runs none while the process is dead or paused */
     public SimTransport<F> join(String address, Consumer<Runnable> threads) {
         SimTransport<F> transport = new SimTransport<>(this, address, threads);
         hosts.put(address, transport);
         return transport;
     }
 
-    /** Between two addresses nothing arrives any more, and nobody is told. */
+    /** Blocks traffic in both directions between two addresses, without notifying either side. */
     public void partition(String a, String b) {
         partitionOneWay(a, b);
         partitionOneWay(b, a);
     }
 
-    /** What {@code from} sends does not arrive at {@code to}; the other way it does. */
+    /** Blocks traffic from {@code from} to {@code to}, but not in the opposite direction. */
     public void partitionOneWay(String from, String to) {
         partitioned.add(new Direction(from, to));
     }
@@ -94,18 +96,21 @@ public final class SimNetwork<F> {
         between(a, b).forEach(SimLink::resume);
     }
 
-    /** Until the next call these addresses reach only each other, whichever addresses join later. {@link #heal} does not end it. */
+    /**
+     * Isolates these addresses from all others, including ones that join later, until the next call. {@link #heal} does
+     * not undo it.
+     */
     public void isolate(List<String> addresses) {
         isolated = Set.copyOf(addresses);
         List.copyOf(links).forEach(SimLink::resume);
     }
 
-    /** Frames from one address to another take so much longer; 0 ends it. */
+    /** Adds a delay to the frames from one address to another. 0 removes it. */
     public void slow(String from, String to, long nanos) {
         slow.put(new Direction(from, to), nanos);
     }
 
-    /** Every link between two addresses breaks now; both sides hear it. */
+    /** Resets every link between two addresses. Both sides are notified. */
     public void breakLinks(String a, String b) {
         between(a, b).forEach(link -> link.breakNow("connection reset"));
     }
@@ -117,7 +122,7 @@ public final class SimNetwork<F> {
                 .toList();
     }
 
-    /** The machine at the address lost power: nobody is told, its links stay half open. */
+    /** Simulates a power loss at the address. Peers are not notified, so their links stay half-open. */
     public void vanish(String address) {
         SimTransport<F> transport = hosts.remove(address);
         if (transport != null) {
@@ -137,7 +142,10 @@ public final class SimNetwork<F> {
         return ++linksMade;
     }
 
-    /** The process at the address is gone: it hears nothing more, the others that their links broke. */
+    /**
+     * Simulates the death of the process at the address. It gets no more callbacks, and its peers see their links
+     * reset.
+     */
     public void kill(String address) {
         SimTransport<F> transport = hosts.remove(address);
         if (transport != null) {
@@ -149,7 +157,7 @@ public final class SimNetwork<F> {
                 .forEach(link -> link.breakNow("connection reset"));
     }
 
-    /** Links that are open now. */
+    /** Returns the number of open link ends. An established link has two. */
     public long open() {
         return links.size();
     }
@@ -191,7 +199,7 @@ public final class SimNetwork<F> {
         return slow.isEmpty() ? delay : delay + slow.getOrDefault(new Direction(from, to), 0L);
     }
 
-    /** Of a frame: sometimes it was lost and came with the retransmission. */
+    /** Returns the delay of one frame, which includes a retransmission if the frame is lost. */
     long frameDelay(String from, String to) {
         boolean lost = lossPerMillion > 0 && random.nextInt(1_000_000) < lossPerMillion;
         return delay(from, to) + (lost ? RETRANSMISSION_NANOS + random.nextLong(RETRANSMISSION_NANOS) : 0);

@@ -10,7 +10,7 @@ public final class SimTransport<F> implements Transport<F> {
     boolean dead;
     private final Consumer<Runnable> threads;
 
-    /** @param threads run what the listeners of this node's links hear */
+    /** @param threads runs the listener callbacks of this node's links */
     SimTransport(SimNetwork<F> network, String address, Consumer<Runnable> threads) {
         this.network = network;
         this.address = address;

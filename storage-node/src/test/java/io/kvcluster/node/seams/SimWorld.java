@@ -6,14 +6,14 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * One virtual-time queue for a whole cluster: every task of every loop, timer and link is an event on it. Two events of the
- * same instant run in the order in which they were given, so that a seed names exactly one run.
+ * The virtual-time event queue of a simulated cluster. Every loop task, timer and frame delivery is an event. Events
+ * with the same time run in submission order, so a seed determines exactly one run.
  *
- * <p>A task that would block its thread (a force of a file) says how long with {@link #elapse}: what it does afterwards, and what
- * its loop does next, happens that much later.
+ * <p>A task that would block its thread, for example in an fsync, calls {@link #elapse} with the duration. The rest of
+ * the task and the next tasks of its loop are delayed by that duration.
  */
 public final class SimWorld {
-    /** Events that one {@code run} may execute before it is taken for an endless loop. */
+    /** The number of events after which one {@code run} call fails as an endless loop. */
     private static final long EVENTS_PER_RUN = 50_000_000;
 
     private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -39,7 +39,10 @@ public final class SimWorld {
         return seed;
     }
 
-    /** Independent of other purposes: a new user of chance does not change what the others draw. */
+    /**
+     * Returns a generator that is independent of other purposes, so adding a purpose does not change existing random
+     * sequences.
+     */
     public RandomGenerator newRandom(String purpose) {
         return new SplittableRandom(new SplittableRandom(seed).nextLong() + purpose.hashCode());
     }
@@ -52,17 +55,20 @@ public final class SimWorld {
         events.add(new Event(nanos() + Math.max(0, delayNanos), sequence++, task));
     }
 
-    /** The task that runs now takes so long. */
+    /** Blocks the current task for this many nanoseconds of virtual time. */
     public void elapse(long duration) {
         elapsed += duration;
     }
 
-    /** True when the task that runs now has blocked: what it gives to others comes later than what is due at once. */
+    /**
+     * Returns whether the current task has blocked. If so, the tasks that it posts must run after the events that are
+     * due in the meantime.
+     */
     boolean hasElapsed() {
         return elapsed > 0;
     }
 
-    /** Everything that happens in this much time. */
+    /** Runs all events that are due within the duration. */
     public void runFor(long durationNanos) {
         long end = nanos + durationNanos;
         runWhile(() -> !events.isEmpty() && events.peek().atNanos <= end);
@@ -73,7 +79,11 @@ public final class SimWorld {
         runFor(millis * 1_000_000);
     }
 
-    /** Until the condition holds. @throws AssertionError when it does not within the time */
+    /**
+     * Runs events until the condition holds.
+     *
+     * @throws AssertionError if it does not hold within the time limit
+     */
     public void runUntil(String what, long withinMillis, BooleanSupplier condition) {
         long end = nanos + withinMillis * 1_000_000;
         runWhile(() -> !condition.getAsBoolean() && !events.isEmpty() && events.peek().atNanos <= end);
@@ -96,7 +106,7 @@ public final class SimWorld {
         }
     }
 
-    /** Events so far: equal for two runs of one seed. */
+    /** Returns the number of events executed so far, which is equal for two runs with the same seed. */
     public long executed() {
         return executed;
     }

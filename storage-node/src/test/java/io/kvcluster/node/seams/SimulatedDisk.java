@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A disk that keeps what was forced and may lose the rest: at a power cut each 4 KiB page written since the last force survives or
- * not, in any combination (pages also reach the platter at any earlier moment), and so does each directory operation since the
- * directory was synced. Deterministic for a seeded random. Single-threaded.
+ * An in-memory disk that keeps fsynced data and may lose the rest. At a power cut, each 4 KiB page written since the
+ * last fsync independently survives or is lost, as does each directory operation since the last directory sync. Dirty
+ * pages may also be written back at any earlier time. Deterministic for a seeded generator. Not thread-safe.
  */
 public final class SimulatedDisk implements Disk {
     private static final int PAGE = 4096;
@@ -92,7 +92,10 @@ public final class SimulatedDisk implements Disk {
             dirty.clear();
         }
 
-        /** The kernel could not write these pages and counts them as clean: a second force has nothing to do, and says that all is well. */
+        /**
+         * Simulates failed write-back: the kernel marks the dirty pages as clean, so a second fsync succeeds without
+         * writing them.
+         */
         private void giveUp() {
             givenUp.or(dirty);
             dirty.clear();
@@ -149,50 +152,63 @@ public final class SimulatedDisk implements Disk {
         return slash < 0 ? "" : name.substring(0, slash);
     }
 
-    // --- what a test does to it ---
+    // --- fault injection and inspection ---
 
-    /** The power goes at this many I/O calls from now on, before the call has any effect. */
+    /** Allows {@code calls} more I/O calls, then cuts the power before the next one has any effect. */
     public void cutAfter(long calls) {
         cutAt = operations + calls;
     }
 
-    /** The power goes when the n-th force of several pages of a file that was forced before would begin: a torn write. */
+    /**
+     * Causes a torn write: cuts the power at the start of the n-th fsync that covers several dirty pages of a
+     * previously fsynced file.
+     */
     public void cutAtTornWrite(long forces) {
         cutAtTornWrite = forces;
     }
 
-    /** I/O calls so far. */
+    /** Returns the number of mutating I/O calls so far. */
     public long operations() {
         return operations;
     }
 
-    /** The fsync removed: files whose names start so are forced when they are made and never again. */
+    /**
+     * Plants a missing fsync: files with this name prefix are fsynced once at creation, and later fsyncs are ignored.
+     */
     public void ignoreForceOf(String prefix) {
         ignoredForces = Optional.of(prefix);
     }
 
-    /** The next force of a file whose name contains this fails, and nobody knows what it wrote. */
+    /**
+     * Fails the next fsync of a file whose name contains {@code namePart}. It is unknown which pages became durable.
+     */
     public void failForce(String namePart) {
         failingForce = Optional.of(namePart);
     }
 
-    /** As if whoever forces tried once more after {@link #failForce}, and believed the second answer. */
+    /**
+     * Plants a bug: behaves as if the caller retried the fsync that {@link #failForce} fails and trusted the second
+     * result.
+     */
     public void repeatFailedForces() {
         repeatsFailedForces = true;
     }
 
-    /** So many forces of files whose names start so find only then that the disk is full, as on thin volumes; nobody knows what they wrote. */
+    /**
+     * Fails the next {@code forces} fsyncs of files with this name prefix with a disk-full error, as thin-provisioned
+     * volumes do. It is unknown which pages became durable.
+     */
     public void fullAtForces(String prefix, int forces) {
         fullAtForce = prefix;
         forcesWhenFull = forces;
     }
 
-    /** What {@link #failForce} announced and has not happened does not. */
+    /** Cancels a pending {@link #failForce}. */
     public void forcesWell() {
         failingForce = Optional.empty();
     }
 
-    /** So many reads of files whose names start so fail from now on. */
+    /** Fails the next {@code reads} reads of files with this name prefix. */
     public void failReads(String prefix, int reads) {
         failingReads = prefix;
         readsToFail = reads;
@@ -202,7 +218,7 @@ public final class SimulatedDisk implements Disk {
         capacity = bytes;
     }
 
-    /** Flips one bit, also of what is durable. */
+    /** Flips one bit in both the cached and the durable contents. */
     public void flip(String name, long offset, int bit) {
         Inode inode = names.get(name);
         inode.bytes[(int) offset] ^= (byte) (1 << bit);
@@ -223,7 +239,7 @@ public final class SimulatedDisk implements Disk {
         inode.force();
     }
 
-    /** What a machine finds that starts again. */
+    /** Returns the disk as the machine finds it when it restarts after a power cut. */
     public SimulatedDisk afterPowerCut() {
         for (Change change : unsynced) {
             if (survives(random, random.nextInt(4))) {
@@ -243,14 +259,17 @@ public final class SimulatedDisk implements Disk {
         return next;
     }
 
-    /** What a process finds that starts again on the same machine: everything that was written. */
+    /**
+     * Simulates a process exit without a reboot: releases the lock and cancels scheduled power cuts. All written data
+     * remains.
+     */
     public void processEnded() {
         locked = false;
         cutAt = Long.MAX_VALUE;
         cutAtTornWrite = Long.MAX_VALUE;
     }
 
-    // --- the disk ---
+    // --- Disk implementation ---
 
     private void operation() {
         operations++;
@@ -262,7 +281,7 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
-    /** The kernel writes a page when it likes. */
+    /** Writes back one random dirty page, as the kernel may at any time. */
     private void writeBack() {
         List<Inode> all =
                 names.values().stream().filter(inode -> !inode.dirty.isEmpty()).toList();
@@ -440,7 +459,7 @@ public final class SimulatedDisk implements Disk {
             }
         }
 
-        /** By the name that it was opened with, or by the one that it has now. */
+        /** Matches the name with which the file was opened or its current name. */
         private boolean isCalled(String namePart) {
             return name.contains(namePart)
                     || names.entrySet().stream()

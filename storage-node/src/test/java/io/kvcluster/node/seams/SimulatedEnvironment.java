@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Loops, workers and timers on one thread and one virtual clock: each step runs the next task of one of them, drawn by a seeded
- * random, so that every order of the real threads is possible and each is repeatable.
+ * Runs loops, workers and timers on one thread with a virtual clock. Each step runs the next task of a loop or worker
+ * chosen by a seeded generator, so every interleaving of tasks is possible and reproducible.
  */
 public final class SimulatedEnvironment implements Environment {
     private static final long WALL_START = 1_700_000_000_000L;
@@ -33,7 +33,11 @@ public final class SimulatedEnvironment implements Environment {
         this.bootId = bootId;
     }
 
-    /** Runs tasks and, when there are none, time, until the condition holds. @throws AssertionError after too many steps */
+    /**
+     * Runs tasks until the condition holds, and advances time whenever no task is ready.
+     *
+     * @throws AssertionError after too many steps
+     */
     public void runUntil(BooleanSupplier condition) {
         for (int steps = 0; !condition.getAsBoolean(); steps++) {
             if (steps > 2_000_000) {
@@ -43,7 +47,7 @@ public final class SimulatedEnvironment implements Environment {
         }
     }
 
-    /** Runs everything that happens within this time. */
+    /** Runs all tasks and timers that are due within the duration, in nanoseconds. */
     public void runFor(long duration) {
         long end = nanos + duration;
         while (isBusy() || (!timers.isEmpty() && timers.peek().at <= end)) {
@@ -56,7 +60,7 @@ public final class SimulatedEnvironment implements Environment {
         processorLoad = load;
     }
 
-    /** A thread of this name hangs. */
+    /** Stalls the loops and workers with this name. */
     public void stopWorkers(String name) {
         lanes.stream().filter(lane -> lane.name.equals(name)).forEach(lane -> lane.stopped = true);
     }

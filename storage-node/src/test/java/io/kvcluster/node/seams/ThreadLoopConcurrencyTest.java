@@ -4,11 +4,11 @@ import java.util.concurrent.CountDownLatch;
 import org.jetbrains.lincheck.Lincheck;
 import org.junit.jupiter.api.Test;
 
-/** A loop that parks and those that give it tasks, in many of the orders that they can meet in (Lincheck chooses them). */
+/** Uses Lincheck to explore interleavings of a parking loop and the threads that post tasks to it. */
 class ThreadLoopConcurrencyTest {
     private static final int ORDERS = 100;
 
-    /** A loop that slept on would leave this thread waiting, which Lincheck reports as a deadlock. */
+    /** A missed wake-up leaves this thread waiting, which Lincheck reports as a deadlock. */
     @Test
     void whoeverGivesATaskWakesTheLoop() {
         Lincheck.runConcurrentTest(ORDERS, () -> {

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** A {@link SimulatedDisk} in a world with time: each call blocks its caller for as long as such a disk needs. */
+/** Adds latency to a {@link SimulatedDisk}: each I/O call blocks its caller in virtual time. */
 public final class TimedDisk implements Disk {
     private static final long CALL_NANOS = 5_000;
 
@@ -21,17 +21,17 @@ public final class TimedDisk implements Disk {
         this.disk = disk;
     }
 
-    /** A force takes half to one and a half of this. */
+    /** Sets the mean fsync duration. Each fsync takes between 0.5 and 1.5 times this value. */
     public void forceNanos(long nanos) {
         forceNanos = nanos;
     }
 
-    /** A force that would end later never does, and nothing that it was to make durable is. */
+    /** Schedules a power cut. An fsync that would complete after it never returns and makes nothing durable. */
     public void powerGoesAfter(long nanos) {
         powerGoesAtNanos = world.nanos() + nanos;
     }
 
-    /** The power is back, or did not go after all. */
+    /** Clears the scheduled power cut, after a restart or to cancel it. */
     public void powerStays() {
         powerGoesAtNanos = Long.MAX_VALUE;
     }

@@ -12,7 +12,7 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The shipped logback.xml, in a context of its own. */
+/** Tests the shipped logback.xml in a separate logger context. */
 class LogFormatTest {
     @Test
     @ResourceLock("System.out")

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The enums of the wire and of room command say the same. */
+/** Checks that the protobuf enums match the enums of the command package. */
 class WireVocabularyTest {
     @Test
     void reasonsHaveTheSameNamesOnTheWireAndInside() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.node.peer.PeerCluster;
 import org.junit.jupiter.api.Test;
 
-/** Peers' rooms of whole clusters whose clocks are wrong. */
+/** Tests clock skew detection in simulated clusters with incorrect clocks. */
 class ClockSkewMonitorTest {
     private PeerCluster cluster;
 
@@ -76,7 +76,7 @@ class ClockSkewMonitorTest {
     @Test
     void theTimeOfStampsStaysNearTheMiddleWhateverAClockSays() {
         three().get("a").clock.offsetMillis(3_600_000);
-        assertThat(aheadMillis("a")).as("before anybody looked").isBetween(-100L, 100L);
+        assertThat(aheadMillis("a")).as("before the next skew check").isBetween(-100L, 100L);
         cluster.world.runForMillis(1_000);
         assertThat(aheadMillis("a")).isBetween(400L, 600L);
         cluster.get("a").clock.offsetMillis(-3_600_000);
@@ -99,7 +99,7 @@ class ClockSkewMonitorTest {
         cluster.kill("b");
         cluster.world.runForMillis(8_000);
         long apart = cluster.get("a").time.getAsLong() - cluster.get("c").time.getAsLong();
-        assertThat(apart).as("both keep the time of the one that is gone").isBetween(800L, 1_200L);
+        assertThat(apart).as("both keep the time of the killed node").isBetween(800L, 1_200L);
     }
 
     @Test

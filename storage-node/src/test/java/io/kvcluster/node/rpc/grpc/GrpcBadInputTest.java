@@ -52,7 +52,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bad input table of gRPC: for each limit and malformed request the code, the reason, and a sentence that names field, value and rule. */
+/**
+ * Table-driven tests of invalid gRPC input. Each exceeded limit and malformed request must return the expected code and
+ * reason, and a message that names the field, the value and the rule.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GrpcBadInputTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("a");
@@ -80,7 +83,7 @@ class GrpcBadInputTest {
         node.reset();
     }
 
-    /** @param says parts of the sentence */
+    /** @param says substrings that the error message must contain */
     private record Bad(
             String name, Consumer<Channel> call, Status.Code code, Reason reason, String field, List<String> says) {
         @Override
@@ -413,7 +416,7 @@ class GrpcBadInputTest {
         StatusRuntimeException error = catchThrowableOfType(
                 StatusRuntimeException.class,
                 () -> stub.get(GetRequest.newBuilder().setKey(KEY).build()));
-        // The client's own encoder keeps to the limit that the server announced.
+        // The client's encoder enforces the limit that the server advertised.
         assertThat(error.getCause()).hasMessageContaining(Integer.toString(RpcLimits.METADATA_BYTES));
         assertThat(catchThrowableOfType(
                                 StatusRuntimeException.class, () -> kv(channel).get(GetRequest.getDefaultInstance()))
@@ -460,7 +463,7 @@ class GrpcBadInputTest {
         }
     };
 
-    /** The bytes as the request message of Put. */
+    /** Returns a call that sends the bytes as the request message of Put. */
     private static Consumer<Channel> raw(byte[] message, String compressor) {
         var method = KvServiceGrpc.getPutMethod().toBuilder(BYTES, BYTES).build();
         CallOptions options =

@@ -104,7 +104,7 @@ class GrpcKvTest {
         assertThat(seen.request().forwarded()).isFalse();
         assertThat(kv.get(get()).getValue()).isEqualTo(value);
         assertThat(node.store.seen.remove().request().level())
-                .as("none named: the ring's default")
+                .as("no level requested, so the ring's default applies")
                 .isNull();
         kv.delete(DeleteRequest.newBuilder().setKey(KEY).build());
         assertThat(catchThrowableOfType(StatusRuntimeException.class, () -> kv.get(get()))

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Many operations over one call: answered once each, by id, in any order, until the call ends. */
+/**
+ * Tests sessions, which multiplex operations over one call. Each operation gets one response, matched by ID, in any
+ * order.
+ */
 class GrpcSessionTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
@@ -80,7 +83,7 @@ class GrpcSessionTest {
         node.close();
     }
 
-    /** Machines that test are busy. */
+    /** Uses a long timeout, because test machines can be busy. */
     private static ConditionFactory patiently() {
         return await().atMost(Duration.ofSeconds(60));
     }
@@ -173,7 +176,7 @@ class GrpcSessionTest {
         }
         patiently().until(() -> held.size() == ClientSession.MAX_PENDING_REQUESTS);
         assertThat(node.grpc.inFlightRequests())
-                .as("those of the window, and the session")
+                .as("the pending requests plus the session itself")
                 .isEqualTo(ClientSession.MAX_PENDING_REQUESTS + 1);
         patiently().during(Duration.ofMillis(200)).until(() -> held.size() == ClientSession.MAX_PENDING_REQUESTS);
         Outcome read = new Outcome.NotApplied(io.kvcluster.node.command.Reason.CANNOT_SAY, true, "x");

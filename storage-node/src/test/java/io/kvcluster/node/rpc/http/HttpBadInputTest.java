@@ -22,7 +22,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bad input table of HTTP: for each limit and malformed request the status, the reason, and a sentence that names field, value and rule. */
+/**
+ * Table-driven tests of invalid HTTP input. Each exceeded limit and malformed request must return the expected status
+ * and reason, and a message that names the field, the value and the rule.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HttpBadInputTest {
     private RpcFixture node;
@@ -43,7 +46,7 @@ class HttpBadInputTest {
         node.reset();
     }
 
-    /** @param says parts of the sentence */
+    /** @param says substrings that the error message must contain */
     record Bad(String name, String head, byte[] body, int status, Reason reason, String field, List<String> says) {
         @Override
         public String toString() {
@@ -1138,7 +1141,7 @@ class HttpBadInputTest {
                 "1048577 bytes");
     }
 
-    /** As curl -d sends it. */
+    /** Adds a case whose body has the form content type that curl -d sends. */
     private static void form(
             List<Bad> table,
             String name,
@@ -1156,7 +1159,7 @@ class HttpBadInputTest {
         bad(
                 table,
                 name,
-                // as curl -d sends it
+                // The content type that curl -d sends.
                 head("PUT", "/kv/a", body) + "\r\nContent-Type: application/x-www-form-urlencoded",
                 body.getBytes(UTF_8),
                 400,
@@ -1197,7 +1200,7 @@ class HttpBadInputTest {
                 + "]}";
     }
 
-    /** Chunks of 64 KiB, the last of them larger by what is left, and no end. */
+    /** Encodes {@code size} bytes in chunks of at most 64 KiB, without the terminating chunk. */
     private static byte[] chunks(int size) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (int left = size; left > 0; ) {

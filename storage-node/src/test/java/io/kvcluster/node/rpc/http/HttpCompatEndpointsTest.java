@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Requests as people type them who know a small store: what they look at is in the answer. */
+/** Tests the compatibility routes and response fields that users of simpler key-value stores expect. */
 class HttpCompatEndpointsTest {
     private RpcFixture node;
 

@@ -18,9 +18,15 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
-/** Whatever bytes come: an answer that is documented, never a fault of the node, never a stack trace, and the next client is served. */
+/**
+ * Fuzzes the HTTP server. Every response must have a documented status and no stack trace, no input may cause an
+ * internal error, and the server must keep serving other clients.
+ */
 class HttpFuzzTest {
-    /** 204 is the answer to OPTIONS; 501 is what is not built; 505 is the transport's. No other 5xx is a client's doing. */
+    /**
+     * 204 is the response to OPTIONS, and 501 reports an unimplemented feature. Client input must not cause any other
+     * 5xx status.
+     */
     private static final Set<Integer> DOCUMENTED = Set.of(200, 204, 207, 400, 404, 405, 406, 413, 415, 501);
 
     private static RpcFixture node;
@@ -35,7 +41,9 @@ class HttpFuzzTest {
     @AfterContainer
     static void stop() throws Exception {
         node.close();
-        assertThat(unanswered).as("requests without answer, of " + asked).isLessThan(asked / 20);
+        assertThat(unanswered)
+                .as("requests without a response, out of " + asked)
+                .isLessThan(asked / 20);
     }
 
     @Property(tries = 400)
@@ -67,7 +75,7 @@ class HttpFuzzTest {
             http.finishSending();
             judge(http.response());
         } catch (EOFException | SocketException closedWithoutAnswer) {
-            // Not HTTP at all: the transport hangs up.
+            // The bytes are not HTTP, so the transport closes the connection.
         }
         assertThat(RawHttp.ask(node.http.port(), "GET /health HTTP/1.1").status())
                 .isEqualTo(200);
@@ -80,7 +88,7 @@ class HttpFuzzTest {
             http.finishSending();
             judge(http.response(head.startsWith("HEAD")));
         } catch (EOFException | SocketException closedWithoutAnswer) {
-            // A header that makes it no HTTP/1.1 (say, an upgrade) or bytes after the end of the request.
+            // Caused by a header that leaves HTTP/1.1, such as Upgrade, or by bytes after the end of the request.
             unanswered++;
             assertThat(RawHttp.ask(node.http.port(), "GET /health HTTP/1.1").status())
                     .isEqualTo(200);

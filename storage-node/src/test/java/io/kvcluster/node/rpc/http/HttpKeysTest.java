@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Pages of keys, over HTTP and gRPC. */
+/** Tests paginated key listing over HTTP and gRPC. */
 class HttpKeysTest {
     private RpcFixture node;
 

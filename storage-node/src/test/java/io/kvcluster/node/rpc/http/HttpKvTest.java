@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The key paths as a well-behaved client (java.net.http) sees them. */
+/** Tests the key routes with a well-behaved client (java.net.http). */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HttpKvTest {
     private RpcFixture node;

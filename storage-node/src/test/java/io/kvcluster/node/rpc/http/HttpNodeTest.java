@@ -20,7 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node tells of itself and its cluster, and how its HTTP server behaves under load, slow clients and at its end. */
+/**
+ * Tests the node and cluster information routes, and the HTTP server's behaviour under load, with slow clients and at
+ * shutdown.
+ */
 class HttpNodeTest {
     private RpcFixture node;
 
@@ -48,7 +51,7 @@ class HttpNodeTest {
     void theMappingOfAKeyNamesItsReplicasPrimaryFirst() throws Exception {
         JsonNode mapping = get("/mapping?key=a+b%2B").json();
         assertThat(mapping.get("key").textValue())
-                .as("'+' is a blank in a query")
+                .as("'+' is a space in a query")
                 .isEqualTo("a b+");
         assertThat(mapping.get("partition").intValue()).isEqualTo(4);
         assertThat(mapping.get("ringEpoch").intValue()).isEqualTo(7);
@@ -253,7 +256,7 @@ class HttpNodeTest {
                                 "PUT /kv/a HTTP/1.1\r\nContent-Length: 13",
                                 "{\"value\":\"v\"}".getBytes())
                         .status())
-                .as("the memory was given back")
+                .as("the memory was released")
                 .isEqualTo(200);
     }
 

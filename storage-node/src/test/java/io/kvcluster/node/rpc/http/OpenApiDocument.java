@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The document as its readers use it: which operation serves a request, and whether an answer is one that it describes. */
+/** Looks up operations in the OpenAPI document and validates responses against it. */
 final class OpenApiDocument {
     private static final List<String> METHODS = List.of("get", "put", "post", "delete");
 
@@ -30,7 +30,7 @@ final class OpenApiDocument {
         return root;
     }
 
-    /** "GET /nodes" and so on. */
+    /** Returns the operations, keyed by method and path, for example "GET /nodes". */
     Map<String, JsonNode> operations() {
         Map<String, JsonNode> operations = new TreeMap<>();
         root.get("paths")
@@ -45,7 +45,11 @@ final class OpenApiDocument {
         return operations;
     }
 
-    /** Own and shared ones, resolved. @param in query, header or path */
+    /**
+     * Returns the parameters of the operation and of its path, with references resolved.
+     *
+     * @param in query, header or path
+     */
     List<JsonNode> parameters(String operation, String in) {
         List<JsonNode> found = new ArrayList<>();
         String path = operation.substring(operation.indexOf(' ') + 1);
@@ -62,7 +66,7 @@ final class OpenApiDocument {
         return found;
     }
 
-    /** The answer has a documented status and content type, and a body that fits the schema. */
+    /** Asserts that the response has a documented status and content type, and that a JSON body matches the schema. */
     void covers(String operation, RawHttp.Response answer) {
         JsonNode response = operations().get(operation).path("responses").path(Integer.toString(answer.status()));
         assertThat(response.isMissingNode())
@@ -85,7 +89,7 @@ final class OpenApiDocument {
         return schema(schema).validate(json).isEmpty();
     }
 
-    /** What is promised and was never seen: "GET /nodes 503" and so on. */
+    /** Returns the documented responses that were never observed, for example "GET /nodes 503". */
     Set<String> neverAnswered() {
         Set<String> documented = new TreeSet<>();
         operations()
@@ -105,7 +109,7 @@ final class OpenApiDocument {
         return resolve(found);
     }
 
-    /** Its references point into this document's components. */
+    /** Compiles the schema so that its references resolve to this document's components. */
     private Schema schema(JsonNode schema) {
         ObjectNode whole = HttpJson.newObject();
         whole.putArray("allOf").add(schema);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The description of the HTTP interface says what the server does: each path, parameter, status, reason and body. */
+/** Checks that the OpenAPI document matches the server in every path, parameter, status, reason and body. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OpenApiTest {
     private static final byte[] NOTHING = new byte[0];
@@ -93,7 +93,7 @@ class OpenApiTest {
                         .isEmpty());
     }
 
-    /** The server lists the parameters that it knows when it meets one that it does not. */
+    /** The server's error for an unknown parameter lists the supported parameters. */
     @Test
     void queryParametersAreExactlyThoseThatTheServerKnows() throws IOException {
         for (String operation : document.operations().keySet()) {
@@ -236,7 +236,7 @@ class OpenApiTest {
         return names.toArray(String[]::new);
     }
 
-    /** All bad input that the server is tested with. */
+    /** Checks the responses to all cases of {@link HttpBadInputTest}, and to invalid input on each operation. */
     private void refusals() throws IOException {
         for (HttpBadInputTest.Bad bad : HttpBadInputTest.table().toList()) {
             RawHttp.Response answer = RawHttp.ask(node.http.port(), bad.head(), bad.body());
@@ -272,7 +272,7 @@ class OpenApiTest {
         node.store.reset();
     }
 
-    /** No ring; not ready; failed; stopping. */
+    /** Checks the responses of a node that has no ring, has failed or is overloaded. */
     private void states() throws Exception {
         node.ring = false;
         document.covers("GET /ring", ask("GET /ring", ""));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What other programs than our own send, byte for byte: curl, proxies, libraries of other languages, pages. */
+/** Replays the exact bytes that third-party clients send: curl, proxies, libraries in other languages and browsers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OtherClientsTest {
     private RpcFixture node;
@@ -44,7 +44,7 @@ class OtherClientsTest {
         node.reset();
     }
 
-    // --- how a body comes
+    // --- body framing
 
     @ParameterizedTest
     @ValueSource(strings = {"chunked", "Chunked", "CHUNKED"})
@@ -108,7 +108,7 @@ class OtherClientsTest {
         }
     }
 
-    // --- what a body means
+    // --- body interpretation
 
     @ParameterizedTest
     @ValueSource(strings = {"", "text/plain", "Text/Plain; Charset=UTF-8", "text/csv", "image/png", "application/xml"})
@@ -145,7 +145,7 @@ class OtherClientsTest {
         putWithLength("Content-Type: application/json; charset=\"ISO-8859-1\"", json.getBytes(ISO_8859_1));
         assertThat(stored()).isEqualTo("\u00e9t\u00e9");
         putWithLength("X-None: 1", json.getBytes(UTF_16));
-        assertThat(stored()).as("UTF-16 with its mark").isEqualTo("\u00e9t\u00e9");
+        assertThat(stored()).as("UTF-16 with a byte order mark").isEqualTo("\u00e9t\u00e9");
     }
 
     // --- request lines and headers
@@ -210,7 +210,7 @@ class OtherClientsTest {
         assertThat(answer.header("Allow")).contains("PUT").contains("HEAD").contains("OPTIONS");
     }
 
-    // --- pages in browsers
+    // --- browser origins
 
     @ParameterizedTest
     @ValueSource(strings = {"http://localhost", "https://LOCALHOST", "https://shop.example"})

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** HTTP/1.1 by hand: what well-behaved clients cannot send. */
+/** An HTTP/1.1 client on a raw socket, for requests that well-behaved clients cannot send. */
 final class RawHttp implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
@@ -48,7 +48,7 @@ final class RawHttp implements AutoCloseable {
         return ask(port, head, new byte[0]);
     }
 
-    /** @param head request line and headers without Host and the empty line */
+    /** @param head the request line and headers, without the Host header and the final empty line */
     static Response ask(int port, String head, byte[] body) throws IOException {
         try (RawHttp http = new RawHttp(port)) {
             http.send(head, body);
@@ -68,7 +68,7 @@ final class RawHttp implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
-    /** No more will be sent; answers are still read. */
+    /** Half-closes the connection. Responses can still be read. */
     void finishSending() throws IOException {
         socket.shutdownOutput();
     }

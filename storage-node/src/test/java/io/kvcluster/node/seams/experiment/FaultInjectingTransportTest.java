@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Node a is in an experiment, node b is not; frames are words. */
+/** Node a has fault injection and node b does not. Frames are strings. */
 class FaultInjectingTransportTest {
     private final SimWorld world = new SimWorld(7);
     private final SimNetwork<String> network = new SimNetwork<>(world);
@@ -22,7 +22,7 @@ class FaultInjectingTransportTest {
     private final FaultInjectingTransport<String> cut = new FaultInjectingTransport<>(
             network.join("a"), () -> faults, new SimClock(world), new SimLoop(world, "experiment", 64), String::length);
 
-    /** One end of a link, with what it heard. */
+    /** One end of a link, which records the frames that it receives. */
     private static final class End implements Transport.Listener<String> {
         private final List<String> heard = new ArrayList<>();
         private final ArrayDeque<String> toSend = new ArrayDeque<>();
