@@ -11,8 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The committed CRD is the one that the records describe, where the embedded API server finds it and in the chart. With
- * -Dkvcluster.crds.write=true it is written instead, with the next revision (make crds).
+ * Checks that both committed copies of the CRD (the classpath resource and the chart's) match the CRD generated from
+ * the records. With {@code -Dkvcluster.crds.write=true} ({@code make crds}), an outdated copy is rewritten with the
+ * next revision.
  */
 class CrdDriftTest {
     private static final Path COMMITTED = Path.of("src/main/resources" + KvCluster.CRD_RESOURCE);

@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The CRD as the generator makes it of the records of today, plus what annotations cannot say. */
+/** Generates the CRD from the records and adds the settings that annotations cannot express. */
 final class GeneratedCrd {
     private static final List<String> COLUMNS = Stream.of(
                     KvCluster.class.getAnnotationsByType(AdditionalPrinterColumn.class))
@@ -38,13 +38,15 @@ final class GeneratedCrd {
 
     private GeneratedCrd() {}
 
-    /** The one that a committed CRD names; 0 when it names none. */
+    /** Returns the revision annotation of a committed CRD, or 0 if it has none. */
     static int revision(String committed) {
         Matcher found = Pattern.compile(REVISION + "\"([0-9]+)\"").matcher(committed);
         return found.find() ? Integer.parseInt(found.group(1)) : 0;
     }
 
-    /** @param revision grows with each change, so that an operator knows an older one; see {@code make crds} */
+    /**
+     * @param revision increases with each change, so that an operator can detect an older CRD; see {@code make crds}
+     */
     static String yaml(Path scratch, int revision) throws IOException {
         new CRDGenerator()
                 .forCRDVersions("v1")
@@ -109,7 +111,9 @@ final class GeneratedCrd {
         return COLUMNS.indexOf(column.getName());
     }
 
-    /** The generator finds an annotation of a record component on the field and on the accessor. */
+    /**
+     * Removes duplicate rules. The generator finds a record component's annotation on both the field and the accessor.
+     */
     private static void nameEachRuleOnce(JSONSchemaProps schema) {
         if (schema.getXKubernetesValidations() != null) {
             schema.setXKubernetesValidations(

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The table itself; the verdicts are checked where API servers are. */
+/** Checks the table of spec cases itself. Other modules check its verdicts against API servers. */
 class SpecTableTest {
     static List<SpecTable.Case> accepted() {
         return SpecTable.load().cases().stream()
@@ -33,7 +33,10 @@ class SpecTableTest {
                 .allSatisfy(row -> assertThat(row.message()).isNotEmpty());
     }
 
-    /** The operator's own validation is held to the table alone: a rule without a row might be missing there. */
+    /**
+     * The operator's own validation is tested only against the table, so a rule without a row could be missing from it
+     * unnoticed.
+     */
     @Test
     void eachFieldWithARuleHasARowThatBreaksIt() throws IOException {
         List<String> broken = SpecTable.load().cases().stream()

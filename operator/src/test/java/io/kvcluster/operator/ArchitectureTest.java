@@ -12,7 +12,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** The rooms of the operator and their allowed imports. */
+/** Checks the dependencies between the operator's packages. */
 class ArchitectureTest {
     private static final String ROOT = "io.kvcluster.operator";
     private static final JavaClasses CLASSES = new ClassFileImporter()

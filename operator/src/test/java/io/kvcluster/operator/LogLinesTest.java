@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Text from outside is in the log, and cannot look like a line that this program wrote. */
+/** Checks that external text in a log message cannot forge a log line. */
 class LogLinesTest {
     private static final String FORGED = "FORGED";
     private static final List<String> ENDS = List.of("\n", "\r\n", "\r", "\u0085", "\u2028", "\u2029", "\u000b", "\f");

@@ -11,7 +11,9 @@ import java.time.ZoneOffset;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Operators of one Kubernetes namespace: those of different namespaces work side by side, of the same one does. */
+/**
+ * Operators that are deployed in one namespace may run side by side only if their watched namespaces do not overlap.
+ */
 @EnableKubernetesMockClient(crud = true)
 class SharedLeaseTest {
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
@@ -54,10 +56,10 @@ class SharedLeaseTest {
     @Test
     void itStandsBackFromWhoWatchesTheSame() {
         assertThat(standsBack("", NOW)).as("everything").isTrue();
-        assertThat(standsBack("b,c", NOW)).as("one of its namespaces").isTrue();
+        assertThat(standsBack("b,c", NOW)).as("one shared namespace").isTrue();
         assertThat(standsBack("c", NOW)).as("others").isFalse();
         assertThat(standsBack("", NOW.minusSeconds(16)))
-                .as("its lease has ended")
+                .as("the lease has expired")
                 .isFalse();
     }
 

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The kit passes what keeps the laws, and names the law that each kind of wrong resolver breaks. */
+/** Checks that the test kit accepts a lawful resolver and names the law that each faulty resolver violates. */
 class ResolverLawsTest {
     private interface Merge {
         byte[] of(byte[] left, byte[] right);

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionerTest {
 
-    /** The 64-bit halves are those of the reference MurmurHash3_x64_128; a change here is a data loss. */
+    /**
+     * The hashes are the first 64 bits of the reference MurmurHash3_x64_128. Changing them would make stored keys
+     * unreachable.
+     */
     @ParameterizedTest(name = "\"{0}\"")
     @CsvSource({
         "'',                                            0000000000000000,    0,   0",
@@ -52,7 +55,7 @@ class PartitionerTest {
         int[] counts = new int[64];
         IntStream.range(0, 64_000).forEach(i -> counts[Partitioner.partition(("key" + i).getBytes(UTF_8), 64)]++);
 
-        // A thousand each on average; five standard deviations are 158.
+        // The mean is 1,000, and five standard deviations are 158.
         assertThat(java.util.Arrays.stream(counts).boxed())
                 .allSatisfy(count -> assertThat(count).isBetween(842, 1158));
     }

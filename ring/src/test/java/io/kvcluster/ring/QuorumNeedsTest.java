@@ -12,11 +12,11 @@ class QuorumNeedsTest {
         assertThat(QuorumNeeds.of(3, 3, 1)).isEqualTo(new QuorumNeeds(3, 3));
         assertThat(QuorumNeeds.of(3, 3, 3)).isEqualTo(new QuorumNeeds(2, 3));
         assertThat(QuorumNeeds.of(3, 1, 1))
-                .as("quorums that do not overlap promise nothing")
+                .as("non-overlapping quorums guarantee nothing, so only majorities count")
                 .isEqualTo(new QuorumNeeds(2, 2));
     }
 
-    /** Against their meaning, by counting. */
+    /** Checks the defining overlap properties for every replication factor and pair of quorums. */
     @Test
     void everyQuorumIsMet() {
         for (int n = 1; n <= 7; n++) {

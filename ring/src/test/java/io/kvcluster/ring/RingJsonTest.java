@@ -31,7 +31,10 @@ class RingJsonTest {
             {"replicas": [1,2,0], "read": 2, "write": 2, "changedEpoch": 1}
             """;
 
-    /** Golden: another text for the same table gives another hash, and every node refuses the ring. */
+    /**
+     * Golden test. A different text for the same table changes the hash, so nodes of other releases would reject the
+     * ring.
+     */
     @Test
     void theCanonicalFormStaysAsItIs() {
         assertThat(RingJson.write(Rings.ring().table())).isEqualTo("""

@@ -23,7 +23,7 @@ public final class Rings {
                 .build();
     }
 
-    /** Three members in three zones, eight partitions, all on all; without a hash. */
+    /** Returns an unhashed table of three members in three zones, each with a replica of all eight partitions. */
     public static RingTable.Builder table() {
         RingTable.Builder table = RingTable.newBuilder()
                 .setCluster("demo")
@@ -57,7 +57,7 @@ public final class Rings {
         return table.setHash(RingJson.hash(table.build())).build();
     }
 
-    /** One of the reasons is this. */
+    /** Asserts that the table is invalid and that its problems include the given message. */
     static void assertRefused(RingTable.Builder table, String sentence) {
         assertThat(Ring.of(sealed(table)))
                 .isInstanceOfSatisfying(

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Edits of a spec at any time, in the middle of moves and of rollouts too: when the spec is set back, the cluster is as before.
- * Some edits are ones that an API server refuses: it may have an older CRD.
+ * Checks that reverting the spec restores the cluster after any edit, including edits during moves and rollouts. Some
+ * edits are invalid, because an API server with an older CRD may accept them.
  */
 class CorrectableSpecTest {
     private static final int SEEDS = 100;
@@ -27,7 +27,7 @@ class CorrectableSpecTest {
         void apply(Map<String, Object> spec, Random chance);
     }
 
-    /** Good ones, that begin moves and rollouts. */
+    /** Valid edits that start moves and rollouts. */
     private static final List<Edit> CHANGES = List.of(
             (spec, chance) -> spec.put("replicas", 3 + chance.nextInt(4)),
             (spec, chance) -> spec.put("replicationFactor", 2 + chance.nextInt(2)),
@@ -36,7 +36,7 @@ class CorrectableSpecTest {
             (spec, chance) -> spec.put(
                     "podTemplate", Map.of("metadata", Map.of("annotations", Map.of("round", chance.nextInt() + "")))));
 
-    /** No rule forbids these, and they cannot work. */
+    /** Edits that pass validation but produce pods that cannot start. */
     private static final List<Edit> IMPOSSIBLE = List.of(
             (spec, _) -> spec.put("image", "missing:1"),
             (spec, _) -> spec.put("podTemplate", requests("cpu", "4000")),
@@ -51,7 +51,7 @@ class CorrectableSpecTest {
                 }
             });
 
-    /** Against a rule. */
+    /** Edits that violate a validation rule. */
     private static final List<Edit> FORBIDDEN = List.of(
             (spec, _) -> spec.put("replicas", 0),
             (spec, _) -> spec.put("replicas", 2),
@@ -150,7 +150,9 @@ class CorrectableSpecTest {
         assertThat(stage.done).as("nothing is left to do").hasSize(before);
     }
 
-    /** Each kind of edit has its intended effect. */
+    /**
+     * Checks that each edit in {@code IMPOSSIBLE} really blocks the operator, and that a quorum of pods stays ready.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
     void whatCannotWorkIsTriedAndHeldAtTheFirstPod(int kind) {

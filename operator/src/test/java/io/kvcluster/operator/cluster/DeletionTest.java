@@ -85,7 +85,7 @@ class DeletionTest {
         World world = cluster("{replicas: 3, storage: {reclaim: Delete}}");
         deletion().proceed(world.cluster());
         assertThat(client.persistentVolumeClaims().inNamespace("ns").list().getItems())
-                .as("not before the StatefulSets are gone, that would make new ones")
+                .as("PVCs are kept until the StatefulSets are gone, which would otherwise recreate them")
                 .hasSize(3);
         deletion().proceed(world.cluster());
         assertThat(client.persistentVolumeClaims().inNamespace("ns").list().getItems())
@@ -127,7 +127,7 @@ class DeletionTest {
         assertThat(deletion().proceed(world.cluster())).isTrue();
     }
 
-    /** The operator died, or the cluster was deleted, while its StatefulSet was being made anew. */
+    /** The operator crashed, or the cluster was deleted, while the StatefulSet was being recreated. */
     @Test
     void podsThatNoStatefulSetOwnsAreDeletedToo() {
         World world = cluster("{replicas: 2, replicationFactor: 2}");
@@ -179,7 +179,7 @@ class DeletionTest {
                 .hasSize(2);
     }
 
-    /** The namespace's Role is deleted before the clusters in it are gone. */
+    /** When a namespace is deleted, the operator's Role can disappear before the clusters in the namespace do. */
     @Test
     void withoutRightsItIsDoneWhenTheNamespaceIsEndingAndElseTriedAgain() {
         World world = World.settled("{replicas: 1, replicationFactor: 1}");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A member that stays away: the cases in which others take over, and those in which they do not. */
+/** Covers when an unreachable member is replaced and when it is not. */
 class DownMembersTest {
     private static final String FOUR = "{replicas: 4, partitions: 16, healing: {downAfter: 5s, replaceAfter: 10s}}";
     private static final String THREE = "{replicas: 3, partitions: 16, healing: {downAfter: 5s, replaceAfter: 10s}}";
@@ -21,7 +21,7 @@ class DownMembersTest {
         Stage stage = Stage.settled(FOUR).silent("demo-3").run();
         String old = stage.storeOf("demo-3");
         assertThat(stage.ring().epoch())
-                .as("silence is no news before its time")
+                .as("no replacement before replaceAfter has passed")
                 .isEqualTo(1);
         stage.world.later(OVERDUE);
         stage.run();
@@ -96,7 +96,10 @@ class DownMembersTest {
         assertThat(stage.waits()).isEmpty();
     }
 
-    /** The member may be the only one with an acknowledged write, or may still acknowledge writes by itself. */
+    /**
+     * With these quorums, the member may hold the only replica of an acknowledged write, or may still acknowledge
+     * writes alone.
+     */
     @ParameterizedTest
     @CsvSource({
         "3, 1, the copy needs 3 sources",
@@ -128,7 +131,9 @@ class DownMembersTest {
         stage.run();
         assertThat(stage.ring().epoch()).isEqualTo(1);
         stage.heard("demo-0", "demo-1").run();
-        assertThat(stage.ring().epoch()).as("half of them is no majority").isEqualTo(1);
+        assertThat(stage.ring().epoch())
+                .as("half of the members is not a majority")
+                .isEqualTo(1);
         stage.heard("demo-2", "demo-3").run();
         assertThat(stage.ring().epoch()).isEqualTo(1);
         assertThat(stage.waits()).isEmpty();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A KvCluster that is made anew over the volumes of an earlier one, and describes it otherwise. */
+/** Covers a KvCluster that is recreated with a different spec over the retained volumes of an earlier one. */
 class KeptVolumesTest {
     private static final String ZONES = "{replicas: 3, topology: {zones: [a, b, c]}}";
 

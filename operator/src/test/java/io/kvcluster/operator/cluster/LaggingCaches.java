@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Informer caches, one for each kind. Each shows an earlier state of the API server, maybe the present one, and moves on by random
- * steps. Events may be missed or come twice, so only the content of a cache counts.
+ * Simulates one informer cache per kind. Each shows a past or current state of the API server and advances by random
+ * steps. Events are not modelled: they can be missed or duplicated, so only the cache content matters.
  */
 final class LaggingCaches implements ResourceReader {
     private static final List<Class<? extends HasMetadata>> KINDS =
@@ -33,7 +33,7 @@ final class LaggingCaches implements ResourceReader {
         KINDS.forEach(kind -> shown.put(kind, 0));
     }
 
-    /** For another pass. */
+    /** Records the current state and advances each cache for the next reconciliation. */
     LaggingCaches next() {
         for (Class<? extends HasMetadata> kind : KINDS) {
             List<List<? extends HasMetadata>> versions = history.get(kind);

@@ -64,7 +64,7 @@ class ObjectWriterTest {
         assertThat(writer.create(cluster, wanted, 0)).isEmpty();
         Service sent = Serialization.unmarshal(bodies("PATCH").getFirst(), Service.class);
         assertThat(sent.getMetadata().getResourceVersion())
-                .as("a version that no object has: a conflict with any that is there")
+                .as("no object has this version, so the write conflicts with any existing object")
                 .isEqualTo("1");
     }
 
@@ -166,7 +166,7 @@ class ObjectWriterTest {
                 .andReturn(201, set)
                 .once();
         assertThat(writer.create(cluster, set, 2))
-                .as("a pod that is there uses it already")
+                .as("an existing pod already uses the PVC")
                 .isEmpty();
     }
 
@@ -182,11 +182,11 @@ class ObjectWriterTest {
         assertThat(ObjectDiff.of(wanted, found)).isEmpty();
         found.getSpec().setType("LoadBalancer");
         assertThat(ObjectDiff.of(wanted, found))
-                .as("what somebody changes later is put right")
+                .as("later external changes are still detected")
                 .isPresent();
     }
 
-    /** Allows no second port, and wants a cost centre. */
+    /** Simulates an admission webhook that removes all ports but the first and adds a label. */
     private static Service policy(Service sent) {
         return new ServiceBuilder(sent)
                 .editMetadata()

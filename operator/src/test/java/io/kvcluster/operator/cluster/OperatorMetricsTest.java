@@ -73,7 +73,7 @@ class OperatorMetricsTest {
         return values;
     }
 
-    /** Counters without the ending that their text form has. */
+    /** Returns the documented metric names, without the {@code _total} suffix of counters. */
     private static TreeSet<String> documented() throws IOException {
         TreeSet<String> names = new TreeSet<>();
         Matcher row = Pattern.compile("(?m)^\\| `(kvcluster_operator_[a-z_]+)` \\|")

@@ -10,7 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Another version of the operator makes pods in another way. It does so for pods that start anyway, and restarts none for it. */
+/**
+ * A new operator version may generate a different pod template. The template applies to pods that start for other
+ * reasons; no pod is restarted for it.
+ */
 class OperatorUpgradeTest {
     private static final String THREE = "{replicas: 3, partitions: 16}";
     private static final String SIX = "{replicas: 6, partitions: 16}";

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A table from observations to steps and waits. */
+/** Table-driven test of the steps and waits that the planner derives from an observation. */
 class PlannerTest {
     private static final String SPEC = "{replicas: 3}";
     private static final String ZONES = "{replicas: 3, topology: {zones: [a, b, c]}}";
@@ -567,7 +567,7 @@ class PlannerTest {
         return object.getKind() + "/" + object.getMetadata().getName();
     }
 
-    /** With its object where the row names it. */
+    /** Formats a wait, including its object only if the expected text includes it. */
     private static String text(Wait wait, List<String> expected) {
         String full = wait.name() + " " + wait.object();
         return expected.contains(full) ? full : wait.name();

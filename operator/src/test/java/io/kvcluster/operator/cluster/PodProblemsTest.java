@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Maps the states of pods in Kubernetes to the cause and the field in the cluster's status. */
+/** Checks that pod states are reported in the cluster status with their cause and the spec field to fix. */
 class PodProblemsTest {
     private static final String SPEC = "{replicas: 3}";
 

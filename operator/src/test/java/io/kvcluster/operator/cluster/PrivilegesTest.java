@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The right to write a KvCluster does not give privileged pods. */
+/** Checks that permission to write a KvCluster does not allow running privileged pods. */
 class PrivilegesTest {
     private static final Privileges CLOSED = new Privileges(false);
 
@@ -68,7 +68,7 @@ class PrivilegesTest {
                 .contains("hostPID");
     }
 
-    /** Whoever writes the cluster can write its annotations too. */
+    /** A user who can write the KvCluster can also write its annotations. */
     @Test
     void theLastValidSpecIsNoWayAround() {
         World world = World.justApplied("{replicas: 1, replicationFactor: 3}");

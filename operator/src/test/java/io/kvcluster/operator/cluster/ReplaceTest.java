@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A store whose disk is gone: the cases in which another takes its place, and those in which none does. */
+/** Covers when a store whose volume is lost is replaced and when it is not. */
 class ReplaceTest {
     private static final String SIX = "{replicas: 6, partitions: 16}";
 
@@ -115,7 +115,9 @@ class ReplaceTest {
         Stage stage = Stage.settled(SIX);
         String old = stage.storeOf("demo-4");
         stage.silent("demo-4").run();
-        assertThat(stage.ring().epoch()).as("silence alone gives nobody up").isEqualTo(1);
+        assertThat(stage.ring().epoch())
+                .as("an unreachable member is not replaced immediately")
+                .isEqualTo(1);
         stage.world.annotate(Labels.REPLACE_STORE, old);
         stage.run();
         assertThat(stage.ring().member(old)).isEmpty();

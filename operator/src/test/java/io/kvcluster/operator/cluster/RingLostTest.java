@@ -7,9 +7,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The ring's ConfigMap is lost, emptied, damaged, or restored from a backup, while the cluster is settled and at any moment of its
- * moves. The members have the newest ring. {@link Stage} checks that no epoch of any store is written with another content, and
- * that the newest ring of the stores comes back.
+ * Deletes, empties, corrupts or restores the ring ConfigMap, both in a settled cluster and during moves. The members
+ * still have the newest ring. {@link Stage} checks that this ring is restored, and that no epoch adopted by a store is
+ * rewritten with different content.
  */
 class RingLostTest {
     private static final String THREE = "{replicas: 3, partitions: 16}";
@@ -77,8 +77,8 @@ class RingLostTest {
     }
 
     /**
-     * The operator has heard of no node, so it has no ring, and takes none from the ConfigMap until it heard of more than half of
-     * them.
+     * A restarted operator has no node reports, so it does not trust the ConfigMap's ring until a majority of the
+     * members have reported.
      */
     @ParameterizedTest
     @EnumSource(Loss.class)

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * More members, fewer members and other copies, from the spec to the last write. {@link Stage} checks each write against its safety
- * rules.
+ * End-to-end planning of changes to the member count and the replication factor. {@link Stage} checks each write
+ * against its safety rules.
  */
 class ScaleTest {
     private static final String THREE = "{replicas: 3, partitions: 32}";
@@ -44,7 +44,10 @@ class ScaleTest {
         assertThat(grown).isLessThan(indexOf(stage, "demo-3 joins with store " + stage.storeOf("demo-3")));
     }
 
-    /** As soon as one member has the ring, its writes wait for the new replicas; these answer only when they have it, too. */
+    /**
+     * Once a member has the new ring, its writes wait for the target replicas, which respond only after they have that
+     * ring too.
+     */
     @Test
     void whoBeginsToHoldPartitionsHasTheRingBeforeTheOthers() {
         Stage stage = Stage.settled(THREE).want(SIX).run();
@@ -102,7 +105,7 @@ class ScaleTest {
         assertThat(stage.storeOf("demo-5")).isEqualTo(store);
         assertThat(stage.ring().member(store))
                 .hasValueSatisfying(member -> assertThat(member.getIndex())
-                        .as("an index is never used again")
+                        .as("a member index is never reused")
                         .isGreaterThan(5));
         assertThat(stage.marks()).isEmpty();
         assertSettled(stage.want(THREE).run(), 3, 3);
@@ -147,7 +150,7 @@ class ScaleTest {
             assertThat(now.bytesLeft()).isBetween(48 * 10_000L, 48 * 31_250L);
         });
         assertThat(told.getFirst().copiesTotal())
-                .as("told before a pod is there")
+                .as("reported before any new pod exists")
                 .isEqualTo(48);
         assertThat(told.getFirst().joining()).containsExactly("demo-3", "demo-4", "demo-5");
         assertThat(told.getFirst().leaving()).isEmpty();
@@ -227,7 +230,7 @@ class ScaleTest {
     void whoIsSilentDoesNotLeave() {
         Stage stage = Stage.settled(SIX).silent("demo-5").want(THREE).run();
         assertThat(stage.members()).contains("demo-5 NORMAL");
-        assertThat(stage.pods()).as("the highest ordinals go, or none").hasSize(6);
+        assertThat(stage.pods()).as("only the highest ordinals can be removed").hasSize(6);
         assertThat(stage.waits()).contains("MemberHeld Pod/demo-5");
         assertThat(stage.why()).contains("is under-replicated").contains("demo-5 is down or has suspect partitions");
         assertSettled(stage.heard("demo-5").run(), 3, 3);
@@ -331,7 +334,9 @@ class ScaleTest {
         stage.silent("demo-3").want(THREE).run();
         assertThat(stage.members()).contains("demo-3 LEAVING");
         assertThat(stage.ring().partitionsOf(stage.storeOf("demo-3"))).isEmpty();
-        assertThat(stage.pods()).as("unknown is not drained").hasSize(4);
+        assertThat(stage.pods())
+                .as("an unreachable member does not count as drained")
+                .hasSize(4);
         assertThat(stage.why()).contains("demo-3 is unreachable");
         assertSettled(stage.heard("demo-3").run(), 3, 3);
     }

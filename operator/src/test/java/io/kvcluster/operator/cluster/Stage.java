@@ -51,19 +51,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A World that goes on: Kubernetes and the nodes react to the operator's writes. Every write is checked against safety rules: an
- * epoch has one content, reads go to stores that have the data, and no pod is taken away whose store is needed. The operator can
- * die between any two of its writes; it remembers nothing.
+ * Simulates how Kubernetes and the nodes of a {@link World} react to the operator's writes.
+ *
+ * <p>Every write is checked against safety rules: an epoch has only one content, reads go to stores that have the data,
+ * and no pod is removed while its store is needed. The operator can crash between any two writes and keeps no state
+ * across a restart.
  */
 final class Stage {
     private static final int MOST_PASSES = 400;
 
-    /** The operator died. */
+    /** Thrown to simulate an operator crash. */
     static final class Died extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    /** A disk with its partitions, and the ring of its node. */
+    /** A store's partitions and the ring that its node has adopted. */
     private static final class Store {
         final String id;
         final Set<Integer> holds = new TreeSet<>();
@@ -91,7 +93,10 @@ final class Stage {
     private BiConsumer<String, ReportBuilder> lie = (_, _) -> {};
     private List<Wait> waits = List.of();
     private @Nullable LaggingCaches caches;
-    /** The last epoch that assigned a partition without survivors. Its new replicas hold it, empty, before they know that ring. */
+    /**
+     * The last epoch that reassigned a partition without survivors. Its new replicas hold it, empty, before they adopt
+     * that ring.
+     */
     private long restartedEmptyAt;
 
     private int disks;
@@ -122,14 +127,14 @@ final class Stage {
         return this;
     }
 
-    /** These pods are up for Kubernetes, but neither the operator nor other nodes hear of them. */
+    /** Makes the pods unreachable for the operator and for other nodes. Kubernetes still reports them as ready. */
     Stage silent(String... pods) {
         silent.addAll(List.of(pods));
         kubernetesAndNodes();
         return this;
     }
 
-    /** Only the operator does not hear them. */
+    /** Makes the pods unreachable for the operator only. */
     Stage cutOff(String... pods) {
         cutOff.addAll(List.of(pods));
         return silent(pods);
@@ -142,7 +147,7 @@ final class Stage {
         return this;
     }
 
-    /** The claim was deleted with its volume; the pod comes back on a new one. */
+    /** Deletes the pod's PVC and volume. The pod restarts on a new PVC. */
     Stage losesClaim(String pod) {
         lost.add(storeOf(pod));
         storeByClaim.remove(Names.claim(pod));
@@ -151,7 +156,7 @@ final class Stage {
         return this;
     }
 
-    /** The claim is the same, but its data is lost. */
+    /** Wipes the pod's volume but keeps its PVC. */
     Stage losesData(String pod) {
         lost.add(storeOf(pod));
         storeByClaim.put(Names.claim(pod), newDisk());
@@ -160,20 +165,20 @@ final class Stage {
         return this;
     }
 
-    /** Changes the reports of pods before the operator gets them. */
+    /** Modifies the nodes' reports before the operator receives them. */
     Stage lying(BiConsumer<String, ReportBuilder> change) {
         lie = change;
         kubernetesAndNodes();
         return this;
     }
 
-    /** After so many further writes the operator dies. */
+    /** Crashes the operator after the given number of further writes. */
     Stage diesAfter(int writes) {
         writesLeft = writes;
         return this;
     }
 
-    /** A new operator: it has heard of no node yet, and remembers no acknowledgement. */
+    /** Restarts the operator, which discards node liveness and ring acknowledgements, and reconciles once. */
     Stage operatorRestarts() {
         writesLeft = Integer.MAX_VALUE;
         world.all(Pod.class).forEach(pod -> world.forgetAcknowledgement(name(pod)));
@@ -182,19 +187,21 @@ final class Stage {
         return this;
     }
 
-    /** Another version of it, which makes pods of another image where the spec names none. */
+    /** Restarts the operator as another version with a different default image. */
     Stage operatorBecomes(String defaultImage) {
         planner = new Planner(PodSettings.of(defaultImage));
         return operatorRestarts();
     }
 
-    /** Passes until nothing is left to do, or nothing happens any more. */
+    /** Reconciles until three consecutive reconciliations plan no steps. */
     Stage run() {
         int idle = 0;
         for (int i = 0; i < MOST_PASSES && idle < 3; i++) {
             idle = pass() ? 0 : idle + 1;
         }
-        assertThat(idle).as("still busy after %d passes: %s", MOST_PASSES, done).isEqualTo(3);
+        assertThat(idle)
+                .as("still busy after %d reconciliations: %s", MOST_PASSES, done)
+                .isEqualTo(3);
         return this;
     }
 
@@ -205,7 +212,10 @@ final class Stage {
         return this;
     }
 
-    /** The caches that passes look at lag behind the API server, each kind by itself; never back in time. */
+    /**
+     * Makes reconciliations read caches that lag behind the API server. Each kind lags independently and never goes
+     * backwards.
+     */
     Stage lagging(Random chance) {
         caches = new LaggingCaches(world, chance);
         return this;
@@ -216,7 +226,7 @@ final class Stage {
         return this;
     }
 
-    /** Whether anything was done. */
+    /** Reconciles once and returns whether any step was planned. */
     boolean pass() {
         Observation look = caches == null ? world.observe() : world.observe(caches.next());
         Plan plan = planner.plan(look);
@@ -249,14 +259,14 @@ final class Stage {
         return String.join("; ", waits.stream().map(Wait::message).toList());
     }
 
-    /** The newest that was written, whatever became of the ConfigMap. */
+    /** Returns the newest ring that was written, even if the ConfigMap has lost it. */
     Ring ring() {
         return newest;
     }
 
     /**
-     * The ConfigMap was changed from outside. A ring that only the ConfigMap had is forgotten: no store used it, so its epoch may
-     * be written with another content.
+     * Applies an external change to the ring ConfigMap. Rings that no store has adopted are forgotten, so their epochs
+     * may be rewritten with different content.
      */
     Stage ringLost(Consumer<Stage> how) {
         Ring known = stores.values().stream()
@@ -269,7 +279,7 @@ final class Stage {
         return this;
     }
 
-    /** Every ring that was ever written, the first first. */
+    /** Returns every ring that was written, oldest first. */
     List<Ring> written() {
         return List.copyOf(written);
     }
@@ -299,7 +309,7 @@ final class Stage {
         return storeByClaim.get(Names.claim(pod));
     }
 
-    // --- what is written
+    // --- operator writes
 
     private void write(Step step) {
         if (writesLeft-- == 0) {
@@ -381,7 +391,7 @@ final class Stage {
         world.remove(StatefulSet.class, step.set());
     }
 
-    /** As a human takes the label of quarantine away. */
+    /** Removes the quarantine label, as an administrator would. */
     static PersistentVolumeClaim released(PersistentVolumeClaim claim) {
         return new PersistentVolumeClaimBuilder(claim)
                 .editMetadata()
@@ -407,11 +417,11 @@ final class Stage {
         String seen = set.getMetadata().getResourceVersion();
         String found = before.map(old -> old.getMetadata().getResourceVersion()).orElse(null);
         if (caches != null && seen != null && !seen.equals(found)) {
-            return; // a conflict: it was made from an older version
+            return; // conflict: the write is based on an older resource version
         }
         if (caches != null && seen == null && before.isPresent()) {
             assertThat(set.getSpec().getReplicas())
-                    .as("a cache that does not show the StatefulSet yet takes no pods away")
+                    .as("a write from a cache that lacks the StatefulSet removes no pods")
                     .isGreaterThanOrEqualTo(before.get().getSpec().getReplicas());
         }
         long generation = before.map(old -> old.getMetadata().getGeneration()).orElse(0L) + 1;
@@ -426,14 +436,14 @@ final class Stage {
                         .build())
                 .build());
         assertThat(caches != null && seen == null ? found : seen)
-                .as("what is written of a StatefulSet is made from its very version")
+                .as("a StatefulSet write is based on the current resource version")
                 .isEqualTo(found);
     }
 
     /** A restored ring must be one that was written before. */
     private void restore(Ring found) {
         assertThat(found.hash()).isEqualTo(hashes.get(found.epoch()));
-        assertThat(found.epoch()).as("the newest").isEqualTo(newest.epoch());
+        assertThat(found.epoch()).as("the restored ring is the newest").isEqualTo(newest.epoch());
         world.writeRing(found);
     }
 
@@ -458,7 +468,7 @@ final class Stage {
                 restartedEmptyAt = next.epoch();
             }
             assertThat(next.readers(p))
-                    .as("who is asked for partition %d has it", p)
+                    .as("every reader of partition %d holds its data", p)
                     .allMatch(member -> lost.contains(member.getStoreId())
                             || stores.get(member.getStoreId()).holds.contains(partition));
         }
@@ -481,7 +491,7 @@ final class Stage {
         world.claimGone(podOf(claim));
     }
 
-    // --- what becomes of it
+    // --- simulated Kubernetes and nodes
 
     private void kubernetesAndNodes() {
         Set<String> wanted = new TreeSet<>();
@@ -532,7 +542,7 @@ final class Stage {
         }
     }
 
-    /** A pod for which Kubernetes would find no image, no machine or no zone. */
+    /** Returns whether the template has a missing image, an unsatisfiable CPU request or a nonexistent zone. */
     private static boolean cannotStart(PodTemplateSpec made) {
         Container container = made.getSpec().getContainers().getFirst();
         boolean hungry = container.getResources() != null
@@ -550,7 +560,7 @@ final class Stage {
         return pod.substring(0, pod.lastIndexOf('-'));
     }
 
-    /** A node that is no member any more hears of newer rings only from its peers. */
+    /** A node that is no longer a member receives newer rings only from its peers. */
     private void hearNewerRing(List<String> running) {
         List<Store> heard = running.stream()
                 .filter(pod -> !silent.contains(pod))
@@ -579,10 +589,12 @@ final class Stage {
         }
         Store store = stores.get(storeOf(pod));
         assertThat(ring().members())
-                .as("no member's pod is taken away")
+                .as("no member's pod is removed")
                 .noneMatch(member ->
                         member.getName().equals(pod) || member.getStoreId().equals(store.id));
-        assertThat(store.holds).as("what %s holds when it goes", pod).isEmpty();
+        assertThat(store.holds)
+                .as("partitions held by %s when it is removed", pod)
+                .isEmpty();
         world.podGone(pod).forgetAcknowledgement(pod);
     }
 

@@ -7,8 +7,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Caches show different old states of each kind. Still no write breaks a safety rule ({@link Stage} checks each), and once the
- * caches are current the cluster reaches its goal: in every operation, with operators that die in the middle.
+ * Runs random operations with operator restarts while the cache of each kind lags independently. No write may violate a
+ * safety rule of {@link Stage}, and the cluster must converge once the caches are current.
  */
 class StaleReadsTest {
     private static final int SEEDS = 60;
@@ -57,7 +57,7 @@ class StaleReadsTest {
         }
     }
 
-    /** Releases quarantined claims, as a human does. */
+    /** Releases all quarantined PVCs, as an administrator would. */
     private static void release(Stage stage) {
         List.copyOf(stage.world.claims().keySet())
                 .forEach(claim -> stage.world.claim(claim.substring("data-".length()), Stage::released));

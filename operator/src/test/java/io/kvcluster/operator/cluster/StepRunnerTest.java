@@ -35,7 +35,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The requests to the API server for each step. */
+/** Checks the API server requests that each step makes. */
 @EnableKubernetesMockClient
 class StepRunnerTest {
     private static final String NEW = "{replicas: 3, image: 'node:2'}";
@@ -212,7 +212,7 @@ class StepRunnerTest {
         });
     }
 
-    /** Its ConfigMap was read with resource version 42. */
+    /** Gives the ring ConfigMap resource version 42 and expects one PUT of it. */
     private void expectPutOfRing() {
         ConfigMap map = new ConfigMapBuilder(world.observe().ringMap().orElseThrow())
                 .editMetadata()
@@ -272,7 +272,7 @@ class StepRunnerTest {
                                 .build())
                 .once();
         assertThat(run(plan()))
-                .as("one step that fails does not keep the others from being done")
+                .as("a failed step does not prevent the other steps")
                 .singleElement()
                 .satisfies(wait -> assertThat(wait.name()).isEqualTo("UpdatedFailed"));
         assertThat(request("PATCH").getHeader("Content-Type")).contains("apply-patch+yaml");
@@ -300,7 +300,7 @@ class StepRunnerTest {
                 .andReturn(200, Map.of("kind", "PersistentVolumeClaim", "apiVersion", "v1"))
                 .once();
         assertThat(run(plan()))
-                .as("a claim that cannot grow does not keep the others from it")
+                .as("a failed resize does not prevent the other resizes")
                 .extracting(Wait::name, Wait::object)
                 .containsExactly(
                         tuple("GrowVolumeFailed", "PersistentVolumeClaim/data-demo-1"),

@@ -8,7 +8,7 @@ import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that is stopped for the night. */
+/** Covers stopping and restarting a cluster with {@code spec.stopped}. */
 class StopTest {
     private static final String ON = "{replicas: 4, partitions: 32}";
     private static final String OFF = "{replicas: 4, partitions: 32, stopped: true}";
@@ -25,7 +25,9 @@ class StopTest {
         stage.passes(2).want(ON).run();
         assertThat(stage.status().phase()).isEqualTo("Ready");
         assertThat(stage.pods()).hasSize(4);
-        assertThat(stage.ring().hash()).as("nobody was given up, nothing moved").isEqualTo(ring.hash());
+        assertThat(stage.ring().hash())
+                .as("no member was replaced and no partition moved")
+                .isEqualTo(ring.hash());
     }
 
     @Test

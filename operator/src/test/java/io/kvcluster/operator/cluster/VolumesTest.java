@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Volumes that grow, and volumes of members that left. {@link Stage} checks each write against its safety rules. */
+/**
+ * Covers volume expansion and the volumes of removed members. {@link Stage} checks each write against its safety rules.
+ */
 class VolumesTest {
     private static final String THREE = "{replicas: 3, partitions: 32}";
     private static final String SIX = "{replicas: 6, partitions: 32}";
@@ -25,7 +27,7 @@ class VolumesTest {
     private static final String SIX_ASIDE = "{replicas: 6, partitions: 32, storage: {reclaim: Quarantine}}";
     private static final int MOST_WRITES = 400;
 
-    // --- growth
+    // --- expansion
 
     @Test
     void claimsGrowThenTheStatefulSetIsMadeAnewAndNoPodIsTouched() {
@@ -209,7 +211,7 @@ class VolumesTest {
         assertThat(stage.pods()).hasSize(3);
     }
 
-    // --- the same volumes again and again
+    // --- reuse of retained volumes
 
     @Test
     void membersThatComeAndGoOnTheirRetainedVolumesNeverCountWithWhatTheyHeldBefore() {

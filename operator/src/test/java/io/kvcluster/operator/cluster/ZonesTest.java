@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Pods that an older version let run outside of their zone, by a node affinity of the user. */
+/**
+ * Covers pods that an older operator version allowed to run outside their zone because of a user-defined node affinity.
+ */
 class ZonesTest {
     private static final String KEY = "topology.kubernetes.io/zone";
     private static final String SPEC = """
@@ -26,7 +28,7 @@ class ZonesTest {
             """;
     private static final String POD_B = Names.statefulSet("demo", "b") + "-0";
 
-    /** Every StatefulSet is as the older version made it. */
+    /** Returns a cluster whose StatefulSets are not pinned to their zones, as the older version created them. */
     private static World older() {
         World world = World.settled(SPEC);
         return world.edit(StatefulSet.class, set -> {
@@ -45,7 +47,7 @@ class ZonesTest {
         });
     }
 
-    /** Which StatefulSets are given the zone in each alternative now. */
+    /** Returns the zones whose StatefulSets the plan pins to their zone. */
     private static List<String> held(World world) {
         return new Planner(PodSettings.of(World.IMAGE))
                 .plan(world.observe()).steps().stream()
@@ -94,7 +96,7 @@ class ZonesTest {
                         .endMetadata()
                         .build());
         assertThat(held(world))
-                .as("its volume goes: the next one is made in the right zone")
+                .as("the PVC is being deleted, so the next volume can be created in the right zone")
                 .containsExactly("a", "b", "c");
     }
 

@@ -24,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A browser without a window and one page in it, by the DevTools protocol. */
+/** A headless browser with one page, controlled through the DevTools protocol. */
 final class Chromium implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -68,7 +68,7 @@ final class Chromium implements AutoCloseable {
                 "--remote-debugging-port=0",
                 "about:blank"));
         if ("root".equals(System.getProperty("user.name"))) {
-            command.add(1, "--no-sandbox"); // its sandbox refuses root
+            command.add(1, "--no-sandbox"); // Chromium's sandbox does not run as root
         }
         Process process = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -98,7 +98,7 @@ final class Chromium implements AutoCloseable {
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light"))));
     }
 
-    /** The value of an expression, as JSON. */
+    /** Evaluates a JavaScript expression and returns its value. */
     JsonNode value(String expression) {
         JsonNode answer = call("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true));
         if (answer.has("exceptionDetails")) {
@@ -107,7 +107,7 @@ final class Chromium implements AutoCloseable {
         return answer.at("/result/value");
     }
 
-    /** Of the first element that a selector finds. */
+    /** Returns the text of the first element that matches the selector, or an empty string. */
     String text(String selector) {
         return value("document.querySelector(" + JSON.valueToTree(selector) + ")?.textContent ?? ''")
                 .asText();
@@ -124,7 +124,7 @@ final class Chromium implements AutoCloseable {
         Files.write(file, Base64.getDecoder().decode(shot.get("data").asText()));
     }
 
-    /** Exceptions, refusals of the content policy, and whatever else the browser complains of. */
+    /** Returns uncaught exceptions and browser log entries, such as Content Security Policy violations. */
     List<String> complaints() {
         return events.stream()
                 .filter(event -> event.get("method").asText().equals("Runtime.exceptionThrown")
@@ -133,7 +133,7 @@ final class Chromium implements AutoCloseable {
                 .toList();
     }
 
-    /** Every address that the page asked. */
+    /** Returns every URI that the page requested, except {@code data:} URIs. */
     List<URI> asked() {
         return events.stream()
                 .filter(event -> event.get("method").asText().equals("Network.requestWillBeSent"))

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Access to clusters: requests of kubectl port-forward arrive on the pod's loopback, all others at its address. */
+/**
+ * Checks access control. Requests through {@code kubectl port-forward} arrive on the pod's loopback address; all others
+ * arrive on the pod IP.
+ */
 class ConsoleAccessTest {
     private static final Console.Access CLOSED = new Console.Access("0.0.0.0", 8080, true, false);
     private static final Console.Access OPEN = new Console.Access("0.0.0.0", 8080, true, true);

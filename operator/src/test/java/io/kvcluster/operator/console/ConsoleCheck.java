@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The page in a real browser. Needs a Chromium ({@code -Dconsole.chromium=}); {@code make console-check} runs it. Pictures are left in
- * {@code target/console}.
+ * Tests the console page in Chromium ({@code -Dconsole.chromium=}). Run it with {@code make console-check}. Screenshots
+ * are written to {@code target/console}.
  */
 class ConsoleCheck {
     private static final Path PICTURES = Path.of("target", "console");
@@ -77,7 +77,7 @@ class ConsoleCheck {
                 .isTrue();
         assertThat(browser.value("getComputedStyle(document.querySelector('.swatch')).backgroundColor")
                         .asText())
-                .as("the policy lets the page be styled")
+                .as("the Content Security Policy allows the page's styles")
                 .startsWith("rgb(");
         browser.screenshot(PICTURES.resolve("healthy.png"));
         assertThat(browser.complaints()).isEmpty();
@@ -149,7 +149,7 @@ class ConsoleCheck {
         assertThat(browser.text("#moves li:first-child")).startsWith("3").endsWith(" → " + joining);
         assertThat(browser.text("#members tr[data-member='" + joining + "']")).contains("JOINING");
         assertThat(browser.text("#blockers"))
-                .as("what a cluster says is text, never markup")
+                .as("cluster messages are rendered as text, never as markup")
                 .contains("WaitingForMembers", "<img src=x onerror=alert(1)>", "remedy: the pod starts");
         assertThat(browser.count("#blockers img")).isZero();
         for (boolean dark : new boolean[] {false, true}) {
@@ -236,7 +236,7 @@ class ConsoleCheck {
         for (boolean dark : new boolean[] {false, true}) {
             browser.screen(NARROW, 844, dark);
             assertThat(browser.value("document.documentElement.scrollWidth").asInt())
-                    .as("nothing sticks out")
+                    .as("no horizontal overflow")
                     .isLessThanOrEqualTo(NARROW);
             assertThat(contrast("body", "main section"))
                     .as("contrast of text, dark " + dark)
@@ -250,7 +250,7 @@ class ConsoleCheck {
         }
     }
 
-    /** By the formula of WCAG 2. */
+    /** Returns the contrast ratio as defined by WCAG 2. */
     private double contrast(String text, String ground) {
         return browser.value("""
                 (() => {

@@ -15,7 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 
-/** The console on a free port of loopback, before a world of which everything may be changed. */
+/** Runs the console on a loopback port, backed by a mutable {@link World}. */
 final class ConsoleFixture implements AutoCloseable {
     static final MoveProgress.PendingChanges AHEAD =
             new MoveProgress.PendingChanges(java.util.List.of("demo-4", "demo-5"), java.util.List.of("demo-0"), 2);
@@ -31,7 +31,7 @@ final class ConsoleFixture implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
     private final Console console;
 
-    /** @param spec of cluster ns/demo, settled */
+    /** @param spec the spec of the settled cluster ns/demo */
     ConsoleFixture(String spec) {
         this(spec, true);
     }
@@ -53,13 +53,13 @@ final class ConsoleFixture implements AutoCloseable {
         }
     }
 
-    /** As a pass does. */
+    /** Publishes the current observation to the console, as a reconciliation does. */
     ConsoleFixture sees() {
         lastPasses.observed(world.observe());
         return this;
     }
 
-    /** Another cluster with the same world. */
+    /** Publishes a second cluster whose status is computed from the same state. */
     ConsoleFixture seesToo(String namespace, String name) {
         var status = world.observe();
         lastPasses.reported(
@@ -93,7 +93,7 @@ final class ConsoleFixture implements AutoCloseable {
         }
     }
 
-    /** The JSON of an answer that must be a success. */
+    /** Requests the path, requires status 200 and returns the parsed body. */
     JsonNode json(String path) {
         HttpResponse<String> answer = get(path);
         if (answer.statusCode() != 200) {

@@ -44,7 +44,7 @@ class ConsoleTest {
         console = other;
     }
 
-    // --- health, metrics, the list
+    // --- health, metrics, endpoint list
 
     @Test
     void healthFollowsTheInformersAndTheCaches() {
@@ -127,7 +127,7 @@ class ConsoleTest {
         }
     }
 
-    // --- the plan
+    // --- plan
 
     @Test
     void thePlanTellsWhatAChangeWouldMoveAndBeginsNothing() {
@@ -273,7 +273,7 @@ class ConsoleTest {
         assertThat(mapping.get("replicas").findValuesAsText("status")).containsOnly("UP");
         assertThat(mapping.has("move")).isFalse();
         assertThat(console.json("/mapping?key=key+1").get("partition").intValue())
-                .as("a plus is a blank")
+                .as("a plus sign decodes to a space")
                 .isEqualTo(partition);
         assertThat(console.json("/mapping?key=a2V5IDE&keyEncoding=base64url")
                         .get("partition")
@@ -386,7 +386,7 @@ class ConsoleTest {
         }
     }
 
-    // --- which cluster
+    // --- cluster selection
 
     @Test
     void aClusterThatIsNotThereIsNotFound() {
@@ -410,7 +410,7 @@ class ConsoleTest {
         assertThat(list.at("/0/membersUp").intValue()).isEqualTo(3);
     }
 
-    /** Its spec never was valid: nothing is looked at, but why must be seen. */
+    /** A cluster that never had a valid spec has no observation, but the console must show the reason. */
     @Test
     void aClusterWithAWrongSpecIsShownWithWhatItWaitsFor() {
         World world = World.justApplied("{replicas: 3}");
@@ -455,7 +455,7 @@ class ConsoleTest {
         assertThat(cluster.at("/nodes/1/status").textValue()).isEqualTo("DOWN");
     }
 
-    // --- of when it is
+    // --- standby and staleness
 
     @Test
     void aStandbyShowsNothingAndSaysWhoLeads() {

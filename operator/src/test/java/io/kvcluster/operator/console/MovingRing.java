@@ -9,11 +9,11 @@ import io.kvcluster.ring.RingJson;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A ring of which partitions move to a member that holds nothing else. */
+/** Builds rings in which partitions move to a member that holds no other partitions. */
 final class MovingRing {
     private MovingRing() {}
 
-    /** The member of the largest index gives its partitions to others, and those named here move to it. */
+    /** Reassigns the last member's partitions to the other members, then starts moving the given partitions to it. */
     static Ring of(Ring settled, MovePhase phase, int... moving) {
         int last = settled.members().getLast().getIndex();
         RingTable.Builder table =

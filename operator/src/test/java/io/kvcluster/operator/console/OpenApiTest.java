@@ -92,7 +92,7 @@ class OpenApiTest {
         assertThat(neverAnswered()).isEmpty();
     }
 
-    /** Every member of an answer that may be absent is there. */
+    /** Puts the cluster into a state in which every optional response field is present. */
     private void inTrouble() {
         console.world.writeRing(MovingRing.of(
                 console.world.ring(), MovePhase.READ_NEW, IntStream.range(0, 64).toArray()));

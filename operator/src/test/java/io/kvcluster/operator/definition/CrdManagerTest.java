@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** The log of a CRD update. */
+/** Checks the log output of CRD updates. */
 @EnableKubernetesMockClient
 class CrdManagerTest {
     private static final String PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" + CrdManager.NAME;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Nodes whose reports a test sets. */
+/** A {@link NodeAdmin} whose node reports are set by the test. */
 public final class FakeNodeAdmin implements NodeAdmin {
     private static final Instant LONG_AGO = Instant.parse("2026-03-01T11:00:00Z");
 
@@ -54,17 +54,17 @@ public final class FakeNodeAdmin implements NodeAdmin {
         rings.put(uid, ring);
     }
 
-    /** The operator process started then. */
+    /** Sets the time at which the operator started watching the nodes. */
     public void watchedSince(Instant instant) {
         watchedSince = instant;
     }
 
-    /** As before the first watch has been opened. */
+    /** Hides all watch states, as before the first watch is opened. */
     public void deaf(boolean value) {
         deaf = value;
     }
 
-    /** How a node will answer a push; it acknowledges unless told otherwise. */
+    /** Sets the outcome of ring pushes to the pod. By default, pushes are acknowledged. */
     public void answer(String pod, PushOutcome outcome) {
         answers.put(pod, outcome);
     }
@@ -77,7 +77,7 @@ public final class FakeNodeAdmin implements NodeAdmin {
         return watched;
     }
 
-    /** As if the ring and the addresses of now had been pushed to every pod. */
+    /** Marks the current ring and addresses as acknowledged by every pod. */
     public void acknowledgeWhatIsPushed(Observation world) {
         Map<String, String> hints = new HashMap<>();
         for (Member member : world.ring().orElseThrow().members()) {

@@ -51,7 +51,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Against a real gRPC server on loopback, that is there or not, and talks or not; the time is the test's. */
+/**
+ * Runs against a real gRPC server on loopback that the test starts, stops and silences. The test controls the clock.
+ */
 class GrpcNodeAdminTest {
     private static final ClusterKey CLUSTER = new ClusterKey("ns", "demo");
     private static final NodeTarget TARGET = new NodeTarget("demo-0", "uid-0", "127.0.0.1");
@@ -208,7 +210,7 @@ class GrpcNodeAdminTest {
         awaitLiveness(Liveness.UP);
         node.stop();
         time.runUntil(() -> state().liveness() == Liveness.DOWN, ofSeconds(2));
-        assertThat(state().report()).as("what it said last is kept").isPresent();
+        assertThat(state().report()).as("the last report is kept").isPresent();
     }
 
     @Test
@@ -342,7 +344,7 @@ class GrpcNodeAdminTest {
     @Test
     void aRingIsFetchedAndJudged() {
         Ring ring = World.settled("{replicas: 3}").ring();
-        assertThat(admin.fetchRing(TARGET)).as("it has none").isEmpty();
+        assertThat(admin.fetchRing(TARGET)).as("the node has no ring").isEmpty();
         node.ring.set(FetchRingResponse.newBuilder().setRing(ring.table()).build());
         assertThat(admin.fetchRing(TARGET)).contains(new RingCheck.Valid(ring));
         node.ring.set(FetchRingResponse.newBuilder()
@@ -351,7 +353,7 @@ class GrpcNodeAdminTest {
         assertThat(admin.fetchRing(TARGET))
                 .hasValueSatisfying(check -> assertThat(check).isInstanceOf(RingCheck.Invalid.class));
         node.stop();
-        assertThat(admin.fetchRing(TARGET)).as("it is not there").isEmpty();
+        assertThat(admin.fetchRing(TARGET)).as("the node is stopped").isEmpty();
     }
 
     private WatchState state() {
@@ -385,7 +387,7 @@ class GrpcNodeAdminTest {
                 .setRingEpoch(epoch);
     }
 
-    /** The time of the watches; it moves when the test says so. */
+    /** A manually advanced clock for the watches. */
     private static final class TestTime implements InstantSource {
         private volatile Instant now = World.NOW;
 
@@ -398,7 +400,7 @@ class GrpcNodeAdminTest {
             now = now.plus(duration);
         }
 
-        /** Lets time pass in small steps, as fast as the ticks follow, until it happened or the limit is over. */
+        /** Advances the clock in small steps until the condition holds. Fails if it does not hold within the limit. */
         void runUntil(java.util.function.BooleanSupplier happened, Duration limit) {
             Instant end = now.plus(limit);
             await().atMost(ofSeconds(20)).pollInterval(ofMillis(20)).until(() -> {
@@ -413,7 +415,7 @@ class GrpcNodeAdminTest {
         }
     }
 
-    /** A node's admin service whose answers a test sets. */
+    /** A node admin service whose responses are set by the test. */
     private static final class Node extends NodeAdminServiceGrpc.NodeAdminServiceImplBase {
         final List<ServerCallStreamObserver<NodeStatus>> streams = new CopyOnWriteArrayList<>();
         final AtomicReference<PushRingResponse> answer = new AtomicReference<>();
@@ -435,7 +437,7 @@ class GrpcNodeAdminTest {
             server.shutdownNow();
         }
 
-        /** On the newest stream, once there is one. */
+        /** Waits for an open stream and sends the status on the newest one. */
         void says(NodeStatus.Builder status) {
             await().until(() -> !streams.isEmpty() && !streams.getLast().isCancelled());
             streams.getLast().onNext(status.build());

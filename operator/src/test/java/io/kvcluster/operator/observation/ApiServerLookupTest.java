@@ -54,7 +54,7 @@ class ApiServerLookupTest {
         assertThat(server.getRequestCount()).isEqualTo(1);
         now = now.plusSeconds(600);
         assertThat(site.assignsUserIds("ns"))
-                .as("what may not be read any more is not known")
+                .as("the cache has expired and the namespace is no longer readable")
                 .isFalse();
     }
 
@@ -71,7 +71,7 @@ class ApiServerLookupTest {
         assertThat(server.getRequestCount()).isEqualTo(1);
         assertThat(site(false).nodeLabel("m2", "zone")).isEmpty();
         assertThat(server.getRequestCount())
-                .as("an operator of some namespaces does not even ask")
+                .as("a namespace-scoped operator sends no request")
                 .isEqualTo(1);
     }
 

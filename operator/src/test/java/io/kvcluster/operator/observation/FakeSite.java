@@ -5,19 +5,19 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A Kubernetes cluster whose answers a test sets. */
+/** A {@link KubernetesLookup} whose results are set by the test. */
 public final class FakeSite implements KubernetesLookup {
     private final Map<String, String> zones = new HashMap<>();
     private final Map<String, String> refusals = new HashMap<>();
     private boolean givesUserIds;
 
-    /** Of a machine. */
+    /** Sets the zone of a Kubernetes node. */
     public FakeSite zone(String node, String zone) {
         zones.put(node, zone);
         return this;
     }
 
-    /** Why pods of a StatefulSet are not made. */
+    /** Sets the error with which pod creation fails for a StatefulSet. */
     public FakeSite refuses(String set, String why) {
         refusals.put(set, why);
         return this;

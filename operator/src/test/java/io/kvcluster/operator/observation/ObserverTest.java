@@ -17,7 +17,7 @@ import io.kvcluster.ring.RingJson;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Observations through a real client and API server. */
+/** Tests the observer with a real client against a mock API server. */
 @EnableKubernetesMockClient(crud = true)
 class ObserverTest {
     private static final String SPEC = "{replicas: 3}";

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A report in the making. */
+/** A mutable builder of {@link NodeReport}. */
 public final class ReportBuilder {
     public static final Load LOAD = new Load(1_000, 1L << 40, 1L << 40, 1_000_000, 0, 0);
 
@@ -32,7 +32,7 @@ public final class ReportBuilder {
     public List<CopyProof> copies = List.of();
     public Optional<DrainProof> drain = Optional.empty();
     public boolean leader;
-    /** Empty: of a release that knows none. */
+    /** Empty for a release without Raft groups. */
     public Optional<List<GroupReport>> groups = Optional.empty();
     /** Empty for a release that does not report partition health. */
     public Optional<PartitionHealth> health = Optional.empty();
@@ -44,7 +44,7 @@ public final class ReportBuilder {
         this.storeId = storeId;
     }
 
-    /** It says that it holds so much. */
+    /** Reports that the store still holds the given numbers of partitions and records. */
     public void holds(int partitions, long records) {
         drain = Optional.of(new DrainProof(storeId, incarnation, epoch, partitions, records, 0));
     }

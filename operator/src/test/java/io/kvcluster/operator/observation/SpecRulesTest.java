@@ -25,7 +25,7 @@ class SpecRulesTest {
         return SpecTable.load().cases();
     }
 
-    /** Reads only what the types of the schema allow: 2.5 is no whole number, and 10 is no text but for a size. */
+    /** Enforces the schema's types: 2.5 is not an integer, and a number is not a string, except in a size. */
     private static final ObjectMapper TYPES = JsonMapper.builder()
             .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)

@@ -50,7 +50,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster for tests: it begins healthy, and a test changes parts of it. Observations are made by the production Observer. */
+/**
+ * An in-memory cluster for tests. A test starts from one of the factory methods and changes parts of the state.
+ * Observations are made by the production {@link Observer}.
+ */
 public final class World implements ResourceReader {
     public static final String IMAGE = "node:1";
     public static final String CLUSTER_ID = "11111111-2222-4333-8444-555555555555";
@@ -75,12 +78,12 @@ public final class World implements ResourceReader {
         cluster.setSpec(spec(spec));
     }
 
-    /** A KvCluster and nothing else. */
+    /** Returns a cluster in which only the KvCluster exists. */
     public static World justApplied(String spec) {
         return new World(spec);
     }
 
-    /** Every object is there, every pod waits for its first ring. */
+    /** Returns a cluster in which all objects exist and every pod waits for its first ring. */
     public static World started(String spec) {
         World world = new World(spec);
         world.objectsAsDesired();
@@ -91,7 +94,7 @@ public final class World implements ResourceReader {
         return world;
     }
 
-    /** Serving under its first ring, acknowledged by all: nothing is left to do. */
+    /** Returns a cluster that serves with its first ring, which all nodes have acknowledged. */
     public static World settled(String spec) {
         World world = started(spec);
         world.writeRing(world.firstRing());
@@ -113,7 +116,7 @@ public final class World implements ResourceReader {
         return new Observer(nodes, site, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), this);
     }
 
-    /** The observation of an operator whose caches show this. */
+    /** Observes the cluster through the given caches. */
     public Observation observe(ResourceReader caches) {
         return new Observer(nodes, site, () -> now).observe(cluster, SpecRules.effectiveSpec(cluster), caches);
     }
@@ -146,14 +149,14 @@ public final class World implements ResourceReader {
                 .pods();
     }
 
-    // What is different from the healthy world.
+    // --- state changes
 
-    /** Facts about objects of the Kubernetes cluster that are not the KvCluster's. */
+    /** Returns the fake for Kubernetes objects that the KvCluster does not own. */
     public FakeSite site() {
         return site;
     }
 
-    /** The machine that it runs on. */
+    /** Sets the Kubernetes node on which the pod runs. */
     public World machine(String pod, String node) {
         pods.computeIfPresent(
                 pod,
@@ -165,7 +168,7 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    /** The pod as Kubernetes shows it. */
+    /** Edits the Pod object. */
     public World pod(String pod, UnaryOperator<Pod> edit) {
         pods.computeIfPresent(pod, (_, old) -> edit.apply(old));
         return this;
@@ -185,7 +188,7 @@ public final class World implements ResourceReader {
         return annotate(Labels.LAST_VALID_SPEC, json);
     }
 
-    /** The KvCluster. */
+    /** Annotates the KvCluster. */
     public World annotate(String annotation, String value) {
         Map<String, String> annotations = new HashMap<>();
         if (cluster.getMetadata().getAnnotations() != null) {
@@ -206,7 +209,7 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    /** The StatefulSets (and all else) as the spec of now wants them; the pods stay as they are. */
+    /** Recreates the StatefulSets and supporting objects from the current spec. Pods are unchanged. */
     public World objectsAsDesired() {
         objects.clear();
         objects.add(ObjectDiff.withHash(NodeServiceAccount.desired(cluster)));
@@ -292,7 +295,7 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    /** The StatefulSet controller's names of the template that the pod was made of, and of that of now. */
+    /** Sets the pod's controller revision and the update revision of the StatefulSets. */
     public World revisions(String pod, String ofPod, String ofNow) {
         pods.computeIfPresent(
                 pod,
@@ -321,13 +324,13 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    /** The operator does not hear of it any more, and Kubernetes does not find it ready. */
+    /** Makes the pod unready and unreachable for the operator. */
     public World dead(String pod) {
         notReady(pod);
         return liveness(pod, Liveness.DOWN);
     }
 
-    /** It cannot be scheduled, or its image cannot be pulled: there is no process. */
+    /** Simulates a pod that cannot be scheduled or cannot pull its image, so no process runs. */
     public World pending(String pod) {
         pods.computeIfPresent(
                 pod,
@@ -362,7 +365,7 @@ public final class World implements ResourceReader {
         return edit(pod, told -> told.storeId = storeId);
     }
 
-    /** None of its peers hears of it. */
+    /** Makes all peers report the pod as unreachable. */
     public World unheard(String pod) {
         String storeId = storeId(pod);
         List.copyOf(reports.keySet()).forEach(other -> edit(other, told -> told.peers.replace(storeId, false)));
@@ -373,13 +376,13 @@ public final class World implements ResourceReader {
         return usesUnreadableRing(pod, ring).gives(pod, ring);
     }
 
-    /** It hands out this ring, whatever it reported. */
+    /** Sets the ring that the node returns when it is fetched, regardless of its report. */
     public World gives(String pod, Ring ring) {
         nodes.ring(uid(pod), new RingCheck.Valid(ring));
         return this;
     }
 
-    /** It reports a ring but does not hand it out. */
+    /** Reports the ring without making it available to fetch. */
     public World usesUnreadableRing(String pod, Ring ring) {
         return report(pod, Phase.SERVING, ring.clusterId(), ring.epoch(), ring.hash());
     }
@@ -432,7 +435,7 @@ public final class World implements ResourceReader {
                         .build());
     }
 
-    /** Claims as an earlier cluster of the name left them, without pods yet. */
+    /** Adds a PVC that an earlier cluster of the same name left behind, without a pod. */
     public World retainedClaim(String pod, String zone) {
         putClaim(pod, zone);
         return claimLabel(pod, Labels.CLUSTER_ID, CLUSTER_ID);
@@ -477,7 +480,7 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    /** As an API server stores it. */
+    /** Creates the object, or replaces the one with the same kind and name. */
     public World put(HasMetadata object) {
         objects.removeIf(old -> old.getKind().equals(object.getKind())
                 && old.getMetadata().getName().equals(object.getMetadata().getName()));
@@ -491,7 +494,7 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    /** By name. */
+    /** Returns the PVCs by name. */
     public Map<String, PersistentVolumeClaim> claims() {
         return Map.copyOf(claims);
     }
@@ -501,7 +504,7 @@ public final class World implements ResourceReader {
         return this;
     }
 
-    /** Sets a pod's report anew. */
+    /** Replaces the pod's report with a new one. */
     public World says(String pod, String storeId, Consumer<ReportBuilder> content) {
         ReportBuilder told = new ReportBuilder(pod, storeId);
         reports.put(pod, told);
@@ -546,7 +549,7 @@ public final class World implements ResourceReader {
                 .ring();
     }
 
-    /** The ring after another, with nothing changed but its epoch. */
+    /** Returns the next epoch of the ring, with the same content. */
     public static Ring next(Ring ring) {
         return ((RingCheck.Valid) RingChange.next(ring, _ -> {})).ring();
     }

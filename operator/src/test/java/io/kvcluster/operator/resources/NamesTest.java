@@ -31,7 +31,10 @@ class NamesTest {
         assertThat(Names.statefulSet("demo", "A")).isNotEqualTo(Names.statefulSet("demo", "a"));
     }
 
-    /** Pod names are host names, and the controller's revision label has eleven characters more: both at most 63. */
+    /**
+     * Pod names are host names, and the controller's revision label adds 11 characters to the StatefulSet name. Both
+     * are limited to 63 characters.
+     */
     @Property(tries = 500)
     void everyNameIsADnsLabelWithRoomForTheRevision(
             @ForAll @AlphaChars @NumericChars @Chars({'-', '_', '.'}) @StringLength(min = 1, max = 63) String zone,

@@ -142,7 +142,7 @@ class NodeStatefulSetTest {
         assertThat(
                         requests(
                                 "{replicas: 3, resources: {requests: {cpu: 1}}, podTemplate: {spec: {containers: [{name: storage-node, resources: {requests: {cpu: 2}}}]}}}"))
-                .as("the overlay goes first")
+                .as("the pod template takes precedence")
                 .isEqualTo("{cpu=2, memory=512Mi}");
     }
 
@@ -217,10 +217,10 @@ class NodeStatefulSetTest {
                 .getSleep()
                 .getSeconds();
         assertThat(pod.getTerminationGracePeriodSeconds())
-                .as("both drains, and the time that a node gives its store to close")
+                .as("covers both drain periods and the time to close the store")
                 .isGreaterThan(preStop + 10 + 10 + 30);
         assertThat(drainMillis("{replicas: 3, podTemplate: {spec: {terminationGracePeriodSeconds: 10}}}"))
-                .as("both drains leave half of a short grace to the store")
+                .as("both drain periods leave half of a short grace period for closing the store")
                 .isEqualTo("2000");
     }
 

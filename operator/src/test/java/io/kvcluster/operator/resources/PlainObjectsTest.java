@@ -45,7 +45,7 @@ class PlainObjectsTest {
                 .extracting(peer -> peer.getPodSelector().getMatchLabels().get(Labels.COMPONENT))
                 .containsExactly("node", "operator");
         assertThat(rules.getLast().getFrom().getLast().getNamespaceSelector().getMatchLabels())
-                .as("the label alone anybody can give")
+                .as("a pod in any namespace could set the label")
                 .containsExactly(Map.entry("kubernetes.io/metadata.name", "kv-system"));
     }
 
@@ -53,10 +53,12 @@ class PlainObjectsTest {
     void evictionsLeaveEveryPartitionItsQuorums() {
         assertThat(spare(3, 2, 2)).isEqualTo(1);
         assertThat(spare(5, 3, 3)).isEqualTo(2);
-        assertThat(spare(7, 1, 1)).as("level quorum counts too").isEqualTo(3);
+        assertThat(spare(7, 1, 1))
+                .as("consistency level quorum needs a majority")
+                .isEqualTo(3);
         assertThat(spare(5, 2, 4)).isEqualTo(1);
         assertThat(spare(3, 1, 3))
-                .as("never none, or no machine could be drained")
+                .as("at least one, or no Kubernetes node could be drained")
                 .isEqualTo(1);
         assertThat(spare(1, 1, 1)).isEqualTo(1);
     }

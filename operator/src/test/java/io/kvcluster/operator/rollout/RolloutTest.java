@@ -58,7 +58,7 @@ class RolloutTest {
         assertThat(Rollout.next(world.observe())).isInstanceOf(Rollout.UpToDate.class);
     }
 
-    /** As kubectl rollout restart does it. */
+    /** Sets the annotation that {@code kubectl rollout restart} sets. */
     private static World askedForRestart(World world, String time) {
         return world.edit(
                 StatefulSet.class,
@@ -113,7 +113,7 @@ class RolloutTest {
                                 .build())
                 .claim("demo-1", RolloutTest::grown);
         assertThat(Rollout.next(world.observe()))
-                .as("most drivers do it by themselves")
+                .as("most drivers expand the file system online")
                 .isInstanceOf(Rollout.UpToDate.class);
         assertThat(restarted(world.later(World.NOW.plusSeconds(60)))).isEqualTo("demo-1");
     }
@@ -137,7 +137,7 @@ class RolloutTest {
         world.claim("demo-1", RolloutTest::deleted).claim("demo-2", RolloutTest::deleted);
         assertThat(Rollout.next(world.observe())).isInstanceOf(Rollout.UpToDate.class);
         assertThat(Rollout.next(world.dead("demo-0").observe()))
-                .as("not even one that serves nothing: its data is still there")
+                .as("not even a pod that is down, because its volume still has data")
                 .isInstanceOf(Rollout.UpToDate.class);
     }
 
@@ -235,7 +235,7 @@ class RolloutTest {
         World world = changed().liveness("demo-1", Liveness.DOWN).liveness("demo-2", Liveness.UNKNOWN);
         assertThat(held(world).name())
                 .as(
-                        "both are ready for Kubernetes and may serve: neither is free to go, and demo-0 may not count on them")
+                        "both pods are ready and may be serving, so neither may restart, but they do not count towards the quorum of demo-0")
                 .isEqualTo("QuorumRule");
     }
 

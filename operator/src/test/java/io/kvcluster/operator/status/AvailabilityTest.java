@@ -28,7 +28,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each state in which requests fail makes Available False, and the states next to it do not. */
+/**
+ * Checks that Available is False in each state in which requests fail, and True in similar states in which they
+ * succeed.
+ */
 class AvailabilityTest {
     private static final String A = "demo-0";
     private static final String B = "demo-1";
@@ -355,7 +358,7 @@ class AvailabilityTest {
         return world;
     }
 
-    /** The first pod leads all partitions. */
+    /** Switches to single-leader mode with the first pod as the leader. */
     private void singleLeader(int write) {
         changeRing(table -> table.setMode(Mode.SINGLE_LEADER)
                 .getPartitionsBuilderList()

@@ -57,9 +57,7 @@ class OperationStatusTest {
     void whatIsNotKnownOfTheEffortIsLeftOut() {
         assertThat(done(0, BEGIN)).endsWith("48 replicas copied, about 0 bytes, in 12 s");
         assertThat(done(5, null)).endsWith("48 replicas copied, about 5 bytes");
-        assertThat(done(0, "2026-03-01T12:00:13Z"))
-                .as("a clock that was set back")
-                .endsWith("in 0 s");
+        assertThat(done(0, "2026-03-01T12:00:13Z")).as("the clock was set back").endsWith("in 0 s");
     }
 
     private static String done(long bytes, @Nullable String since) {

@@ -60,7 +60,7 @@ class StatusCalculatorTest {
         assertThat(ready(World.settled(SPEC).dead("demo-1"))).isEqualTo("False MembersMissing");
         assertThat(ready(World.settled(SPEC).notReady("demo-1"))).isEqualTo("False PodsNotReady");
         assertThat(ready(World.settled(SPEC).withSpec("{replicas: 3, podTemplate: {spec: {nonsense: 1}}}")))
-                .as("what was applied is not what is followed")
+                .as("the applied spec is not the effective spec")
                 .isEqualTo("False InvalidSpec");
     }
 
@@ -85,7 +85,7 @@ class StatusCalculatorTest {
                         "Degraded=False Stopped",
                         "Warning=False None");
         assertThat(status.members())
-                .as("nobody is away since a time that could run out")
+                .as("no member has a down time that could trigger a replacement")
                 .hasSize(3)
                 .allMatch(member -> member.since() == null);
     }
@@ -121,7 +121,7 @@ class StatusCalculatorTest {
         assertThat(conditions(status(world))).contains("Available=False QuorumLost");
         world.nodes().acknowledgeWhatIsPushed(world.observe());
         assertThat(conditions(status(world)))
-                .as("who acknowledged a ring has it, whatever it reported before")
+                .as("an acknowledgement overrides the epoch of an earlier report")
                 .contains("Available=True QuorumsServed", "Degraded=False FullyReplicated");
     }
 
@@ -144,7 +144,7 @@ class StatusCalculatorTest {
         assertThat(conditions(status(world))).contains("Available=True QuorumsServed");
         KvClusterStatus status = status(world.dead(moving.target(0).getFirst().getName()));
         assertThat(condition(status, "Available").getMessage())
-                .as("its own two partitions, and the one that it is to get")
+                .as("the member's two partitions and the one that moves to it")
                 .contains("3 of 8 partitions");
     }
 
@@ -183,7 +183,7 @@ class StatusCalculatorTest {
         world.withStatus(later);
         assertThat(StatusCalculator.of(world.observe(), List.of(), true, new MoveProgress.Unknown())
                         .operation())
-                .as("a pass that did not look at the ring says nothing about it")
+                .as("a reconciliation with unknown move progress keeps the operation")
                 .isEqualTo(later.operation());
         Operation other = StatusCalculator.of(world.observe(), List.of(), true, underWay("three", 5, ""))
                 .operation();
@@ -283,7 +283,7 @@ class StatusCalculatorTest {
         assertThat(status(world)).isEqualTo(before);
         world.nodes().deaf(true);
         assertThat(status(world))
-                .as("in the very first pass not even a watch is there")
+                .as("the first reconciliation has no watches yet")
                 .isEqualTo(before);
         world.nodes().deaf(false);
         world.address("demo-0", "10.9.9.9");
@@ -293,7 +293,7 @@ class StatusCalculatorTest {
         world.address("demo-0", "10.0.0.1");
         world.expectedPods().forEach(pod -> world.liveness(pod, Liveness.DOWN));
         assertThat(condition(status(world), "Available").getStatus())
-                .as("silence for long enough is news")
+                .as("members that are known to be down change the status")
                 .isEqualTo("False");
     }
 

@@ -18,7 +18,7 @@ class ReclaimTest {
         assertThat(Reclaim.actions(ReclaimPolicy.RETAIN, List.of(claim("a"), labelled("b")), ID, "now"))
                 .containsExactly(new Reclaim.Label("a", Labels.CLUSTER_ID, "id"));
         assertThat(Reclaim.actions(ReclaimPolicy.RETAIN, List.of(claim("a")), Optional.empty(), "now"))
-                .as("there never was a ring")
+                .as("the cluster never had a ring")
                 .isEmpty();
     }
 

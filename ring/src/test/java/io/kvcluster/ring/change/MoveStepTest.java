@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Partition 0 moves from A B C to A B D, step by step; what each step waits for, and what does not count. */
+/** Moves partition 0 from A, B, C to A, B, D and checks which reports each phase requires and which it ignores. */
 class MoveStepTest {
     private static final long COPY_EPOCH = 2;
     private static final int A = 0;
@@ -105,7 +105,10 @@ class MoveStepTest {
                 .isEqualTo("READ_NEW");
     }
 
-    /** Against all sets of holders: whom the rule does not ask to prove, needs not. */
+    /**
+     * For every set of members that may hold a write, checks that the members required to prove a copy are enough for
+     * every later read quorum to find the write.
+     */
     @Test
     void whoeverNeedNotProveTheRestStillMeetsEveryRead() {
         int checked = 0;
@@ -249,7 +252,7 @@ class MoveStepTest {
         return ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.COPY);
     }
 
-    /** Epoch 2 in phase COPY, epoch 3 in the others. */
+    /** Returns a ring in which partition 0 moves. Its epoch is 2 in phase COPY and 3 in the other phases. */
     private static Ring ring(
             List<Integer> old,
             int read,
@@ -318,7 +321,10 @@ class MoveStepTest {
         return new StoreReport(id(member), 1, false, 1, 0, 0, 0, List.of());
     }
 
-    /** Those not named are up, at the ring's epoch, and tell no copy. */
+    /**
+     * Returns the given reports. If the first is a copy proof or a down member, the missing members of A to D are added
+     * as live at epoch 3, without copy proofs.
+     */
     private static MemberReports reports(StoreReport... told) {
         List<StoreReport> all = new ArrayList<>(List.of(told));
         if (told.length == 0 || told[0].copies().isEmpty() && told[0].live()) {

@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Random wishes, outages and lost disks, in any order: every ring follows the one before, no step skips its proof, and all ends. */
+/**
+ * Applies random desired states, outages and disk losses. Every ring must be a valid successor, no step may skip its
+ * proof, and the rebalance must terminate.
+ */
 class RingMachinePropertyTest {
     private static final MoveLimits PACE = new MoveLimits(2, 3);
 
@@ -84,7 +87,7 @@ class RingMachinePropertyTest {
         return next;
     }
 
-    /** Said again in other words than the machine's. */
+    /** Checks the safety rules independently of the state machine's implementation. */
     private static void assertSafe(Ring before, Ring after, MemberReports reports) {
         assertThat(Transitions.findIllegal(before, after)).isEmpty();
         for (int p = 0; p < after.partitions(); p++) {
@@ -150,7 +153,7 @@ class RingMachinePropertyTest {
         stores.adoptAll = random.nextInt(4) != 0;
     }
 
-    /** What somebody wants, changing its mind. */
+    /** A desired state that changes at random. */
     private static final class DesiredRing {
         private final int zones;
         private final List<RingChange.NewMember> pods = new ArrayList<>();

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Whole operations, ring by ring. */
+/** Tests complete operations, one ring epoch at a time. */
 class RingMachineTest {
     private static final DesiredRingState THREE = DesiredRingState.of(3, 2, 2);
 
@@ -36,7 +36,7 @@ class RingMachineTest {
                 .allSatisfy(member -> assertThat(member.getState()).isEqualTo(MemberState.JOINING));
         assertThat(first.steps()).contains("demo-3 joins with store " + Stores.id(3));
         assertThat(phases(first.ring()))
-                .as("nobody waits for members with which the others are not linked yet")
+                .as("no move starts before the other members can connect to the new ones")
                 .isEmpty();
         assertThat(stores.run(six)).isEqualTo(new RingMachine.Settled());
         assertThat(stores.ring.members()).allSatisfy(member -> {
@@ -105,7 +105,7 @@ class RingMachineTest {
 
         assertThat(stores.ring.members())
                 .extracting(Member::getIndex)
-                .as("1,024 to 1,026 end as 0 to 2 do, which are taken")
+                .as("1,024 to 1,026 equal the used indexes 0 to 2 modulo 1,024")
                 .containsExactly(0, 1, 2, 1_027, 1_028);
         assertThat(stores.ring.table().getNextMemberIndex()).isEqualTo(1_029);
     }
@@ -148,7 +148,7 @@ class RingMachineTest {
         stores.step(four);
         assertThat(phases(stores.ring)).contains(MovePhase.READ_NEW);
 
-        // the one that joins is lost
+        // The joining store is lost.
         stores.down(3);
         DesiredRingState without = THREE.replacing(Map.of(Stores.id(3), true));
         stores.step(without);
@@ -476,7 +476,7 @@ class RingMachineTest {
         assertThat(grown.lowestCopies()).isEqualTo(3);
         assertThat(grown.shares()).containsEntry("demo-3", new MovePlan.Share(12, 0, bytes));
         assertThat(grown.shares().values().stream().mapToInt(MovePlan.Share::partitionsReleased))
-                .as("each of the twelve is given by one of the others")
+                .as("each of the twelve replicas is released by an existing member")
                 .satisfies(gives -> assertThat(
                                 gives.stream().mapToInt(Integer::intValue).sum())
                         .isEqualTo(12));

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Stores as the machine sees them: by default all are up, have adopted what was published, and have made every copy. */
+/**
+ * Simulates the store reports for {@link RingMachine}. By default, every store is live, has adopted the published ring
+ * and has completed every copy.
+ */
 final class Stores {
     static final long LOG_BYTES = 1_000_000;
 
@@ -30,7 +33,7 @@ final class Stores {
         this.ring = ring;
     }
 
-    /** Members demo-0 … in zones z0 … one after the other, all partitions placed. */
+    /** Creates a first ring with members demo-0, demo-1, ... assigned round-robin to zones z0, z1, ... */
     static Stores of(int members, int zones, int factor, int read, int write) {
         return of(members, zones, DesiredRingState.of(factor, read, write));
     }
@@ -81,7 +84,7 @@ final class Stores {
         return this;
     }
 
-    /** Its copy lacks entries of its groups. */
+    /** Makes the store report unapplied entries in its Raft groups. */
     Stores behind(int store) {
         behind.add(id(store));
         return this;
@@ -92,7 +95,10 @@ final class Stores {
         return this;
     }
 
-    /** Suspect in a partition other than those being copied: it vouches for every copy. */
+    /**
+     * Makes the store suspect only in a partition that is not being copied, so it remains a valid source for every
+     * copy.
+     */
     Stores suspectElsewhere(int store) {
         suspectElsewhere.add(id(store));
         return this;
@@ -172,7 +178,7 @@ final class Stores {
         return copies;
     }
 
-    /** One step; what it makes is published. */
+    /** Runs one step and publishes the resulting ring, if any. */
     RingMachine.MachineResult step(DesiredRingState wanted) {
         return step(wanted, MoveLimits.defaults());
     }
@@ -185,7 +191,7 @@ final class Stores {
         return next;
     }
 
-    /** Until nothing changes any more; at most so many epochs. */
+    /** Runs steps until the ring stops changing, for at most 400 epochs. */
     RingMachine.MachineResult run(DesiredRingState wanted) {
         for (int i = 0; i < 400; i++) {
             RingMachine.MachineResult next = step(wanted);

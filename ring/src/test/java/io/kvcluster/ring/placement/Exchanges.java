@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Whether the same spread over zones and loads as fair can be had with fewer moves: replicas are exchanged in circles, each exchange
- * with what it costs or saves, and a placement is the cheapest exactly when no circle saves anything (Klein, 1967). Knows the
- * rules of a placement, for members of equal weight, and nothing of how it was found.
+ * Checks whether a placement with the same zone spread and equally fair loads needs fewer moves. The placement is
+ * modelled as a minimum-cost flow, which is optimal exactly when its residual graph has no negative cycle (Klein,
+ * 1967).
+ *
+ * <p>Assumes members of equal weight. It uses only the placement rules, not the placement algorithm.
  */
 final class Exchanges {
     private record Arc(int from, int to, int cost) {}
@@ -26,7 +28,7 @@ final class Exchanges {
         TreeMap<String, List<Integer>> zones = new TreeMap<>();
         members.forEach(member ->
                 zones.computeIfAbsent(member.zone(), zone -> new ArrayList<>()).add(member.index()));
-        // a node for each partition, for each partition in each zone, for each zone, for each member
+        // One graph node per partition, per pair of partition and zone, per zone and per member.
         int zone = 0;
         int member = partitions * (1 + zones.size()) + zones.size();
         for (List<Integer> inZone : zones.values()) {
@@ -61,7 +63,9 @@ final class Exchanges {
         }
     }
 
-    /** One more unit this way while there is room, one less while there is more than the least. */
+    /**
+     * Adds the residual arcs: forward if the flow is below its upper bound, backward if it is above its lower bound.
+     */
     private void connect(int from, int to, int units, int least, int most, int cost) {
         if (units < most) {
             arcs.add(new Arc(from, to, cost));
@@ -71,7 +75,7 @@ final class Exchanges {
         }
     }
 
-    /** Bellman and Ford: distances that still sink after as many rounds as there are nodes sink in a circle. */
+    /** Bellman-Ford: distances that still decrease after as many rounds as there are nodes prove a negative cycle. */
     boolean improve() {
         int[] distance = new int[nodes];
         for (int round = 0; round <= nodes; round++) {

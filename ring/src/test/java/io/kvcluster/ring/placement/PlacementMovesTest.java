@@ -13,7 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** From one placement to the next: the rules hold and few replicas move. */
+/** Checks that a changed placement keeps the rules and moves as few replicas as possible. */
 class PlacementMovesTest {
     private record Cluster(List<Candidate> candidates, int factor, int partitions) {
         List<List<Integer>> placed() {
@@ -40,7 +40,7 @@ class PlacementMovesTest {
         return new Candidate(index, "zone-" + zone, random.nextInt(3) == 0 ? 1 + random.nextInt(3) : 1);
     }
 
-    /** Members leave and join, with any weight and zone; the factor changes. */
+    /** Randomly removes members, adds members of any weight and zone, and changes the replication factor. */
     private static Cluster changed(Cluster cluster, Random random) {
         List<Candidate> candidates = new ArrayList<>(cluster.candidates());
         int unused = 1 + candidates.stream().mapToInt(Candidate::index).max().orElseThrow();
@@ -99,7 +99,7 @@ class PlacementMovesTest {
                 .isBetween(load / cluster.factor(), Math.ceilDiv(load, cluster.factor())));
     }
 
-    /** What each member of a zone should carry of what the zone carries. */
+    /** Returns each member's fair share of its zone's replicas. */
     private static Map<Integer, Double> fairLoads(Cluster cluster, Map<Integer, Integer> loads) {
         Map<Integer, Double> fair = new TreeMap<>();
         Map<String, List<Candidate>> zones = new TreeMap<>();
@@ -127,8 +127,8 @@ class PlacementMovesTest {
     }
 
     /**
-     * Against all placements there are, partition by partition: for every vector of loads, the fewest moves that lead to it. The
-     * minimum is over those that keep the rules and give each zone the same total.
+     * Compares with an exhaustive search, which computes the fewest moves for every load vector, one partition at a
+     * time. The minimum is taken over the placements that keep the rules and have the same total per zone.
      */
     @Property(tries = 100)
     void noPlacementThatKeepsTheRulesMovesFewer(@ForAll long seed) {
@@ -198,7 +198,7 @@ class PlacementMovesTest {
                 .toArray();
     }
 
-    /** No zone with room has two fewer than another. */
+    /** Returns whether no zone with an unused member has two replicas fewer than another zone. */
     private static boolean isSpread(List<Candidate> members, int set, int[] sizes) {
         int[] counts = new int[members.size()];
         for (int m = 0; m < members.size(); m++) {
@@ -216,7 +216,7 @@ class PlacementMovesTest {
         return true;
     }
 
-    /** The same totals per zone, and within each zone the fair shares rounded down or up. */
+    /** Returns whether the totals per zone are the same and each member has its fair share, rounded down or up. */
     private static boolean isAsFair(Cluster cluster, int[] loads, Map<Integer, Integer> reached) {
         Map<String, Integer> totals = new HashMap<>();
         Map<Integer, Integer> byIndex = new HashMap<>();
@@ -281,7 +281,7 @@ class PlacementMovesTest {
         Placement.Placed placed = after.place(before.placed());
 
         assertRules(after, placed);
-        // Three new members of sixty; with seven copies over six zones the zones' own shares shift too.
+        // Three of 60 members are new. With seven replicas in six zones, the zones' shares shift too.
         assertThat(placed.moved()).isLessThan(7 * 1024 / 10);
     }
 

@@ -14,7 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** 3 to 60 members in 1 to 6 zones, growing and shrinking: ring.md's properties of a placement, each by counting. */
+/** Checks the placement properties while clusters of 3 to 60 members in 1 to 6 zones grow and shrink. */
 class PlacementScaleTest {
     private static final int PARTITIONS = 128;
 

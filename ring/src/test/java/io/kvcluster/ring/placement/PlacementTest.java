@@ -21,7 +21,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import org.junit.jupiter.api.Test;
 
-/** The rules of placement, each a property. */
+/** Property tests of the placement rules. */
 class PlacementTest {
     private static final int EQUAL_WEIGHTS = 1;
 
@@ -51,7 +51,10 @@ class PlacementTest {
                         .isSubsetOf(known));
     }
 
-    /** With enough zones the counts are 0 or 1; with fewer, no zone could give a replica to another and be more even. */
+    /**
+     * With enough zones, each has at most one replica of a partition. With fewer, moving a replica between zones cannot
+     * make the spread more even.
+     */
     @Property(tries = 400)
     void zonesAreAsDistinctAsTheyCanBe(@ForAll("cases") Case given) {
         Map<Integer, String> zoneOf = new HashMap<>();
@@ -92,7 +95,7 @@ class PlacementTest {
         });
     }
 
-    /** Zones of the same size carry the same, give or take the rounding. */
+    /** Zones of the same size hold the same number of replicas, apart from rounding. */
     @Property(tries = 400)
     void equalZonesCarryEqualLoads(@ForAll("cases") Case given) {
         Map<Integer, Integer> loads = loads(given.place().target());
@@ -234,7 +237,10 @@ class PlacementTest {
         return loads;
     }
 
-    /** By bisection, an independent way: the level at which members filled by weight, up to one replica of each partition, hold the total. */
+    /**
+     * Computes fair shares independently of the production code. Bisection finds the load per unit of weight at which
+     * the members, each capped at one replica per partition, hold the total.
+     */
     private static double[] fairShares(int total, List<Candidate> members, int partitions) {
         double low = 0;
         double high = partitions;
