@@ -25,8 +25,8 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A cluster of fake nodes that behaves as a replicated map: every write reaches the maps of all replicas of its
- * partition at once. Nodes can be told to fail in ways that real ones do. In-process, or on loopback ports.
+ * A cluster of fake nodes that behaves as a replicated map: a write immediately reaches every replica of its partition.
+ * Tests can make the nodes fail as real nodes do. The cluster runs in-process or on loopback ports.
  */
 public final class FakeCluster implements AutoCloseable {
     private final String id = UUID.randomUUID().toString();
@@ -66,7 +66,7 @@ public final class FakeCluster implements AutoCloseable {
         return new FakeCluster(size, factor, true);
     }
 
-    /** Fails as a host that is not there for addresses that no fake node has. */
+    /** Opens an in-process channel. An address that belongs to no fake node behaves as an unreachable host. */
     ManagedChannel connect(Address address) {
         return InProcessChannelBuilder.forName(id + "/" + address.host())
                 .directExecutor()
@@ -107,12 +107,12 @@ public final class FakeCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** The next epoch: each partition's replicas turn by one. */
+    /** Advances the epoch and rotates the replicas of each partition by one position. */
     void turnRing() {
         ring = Ring.require(table(ring.epoch() + 1, ring.hash(), (int) ring.epoch()));
     }
 
-    /** The next epoch: a partition moves to larger quorums and another primary. */
+    /** Advances the epoch and starts moving a partition to larger quorums and a different primary. */
     public void move(int partition) {
         RingTable.Builder table =
                 ring.table().toBuilder().setEpoch(ring.epoch() + 1).setPreviousHash(ring.hash());
@@ -127,7 +127,7 @@ public final class FakeCluster implements AutoCloseable {
                 table.clearHash().setHash(RingJson.hash(table.build())).build());
     }
 
-    /** The next epoch: every partition has a single leader and this write quorum. */
+    /** Advances the epoch and switches every partition to single-leader mode with the given write quorum. */
     public void useSingleLeader(int write) {
         RingTable.Builder table = ring.table().toBuilder()
                 .setEpoch(ring.epoch() + 1)
@@ -149,7 +149,7 @@ public final class FakeCluster implements AutoCloseable {
                 table.clearHash().setHash(RingJson.hash(table.build())).build());
     }
 
-    /** As kill -9: connections break, requests in flight have no answer. The maps stay. */
+    /** Simulates {@code kill -9}: connections break and in-flight requests get no response. The node keeps its data. */
     public void kill(int node) {
         servers.get(node).shutdownNow();
         await(servers.get(node));
@@ -182,7 +182,7 @@ public final class FakeCluster implements AutoCloseable {
         return versions.incrementAndGet();
     }
 
-    /** Where a node is reached now. */
+    /** Returns the node's current address. */
     String address(int node) {
         return loopback ? "127.0.0.1:" + nodes.get(node).port : nodes.get(node).name();
     }

@@ -56,23 +56,23 @@ import java.util.function.Supplier;
 
 /** One node of a {@link FakeCluster}. */
 public final class FakeNode {
-    /** How the node treats the next request of a key. */
+    /** How the node handles a key request. */
     public sealed interface Behaviour {
         record Serve() implements Behaviour {}
 
-        /** Answers with this code and reason and does nothing. */
+        /** Fails with the given code and reason without applying the request. */
         record Refuse(Status.Code code, Reason reason) implements Behaviour {}
 
-        /** Does nothing and says that this member takes all writes. */
+        /** Rejects the request with NOT_LEADER and names the given member as the leader. */
         record Follow(String leader) implements Behaviour {}
 
-        /** Does it and answers with this code and reason. */
+        /** Applies the request, then fails with the given code and reason. */
         record ApplyAndFail(Status.Code code, Reason reason) implements Behaviour {}
 
-        /** Fails outside the protocol: a bare status. */
+        /** Fails with a plain gRPC status that has no kvcluster error details. */
         record Bare(Status status) implements Behaviour {}
 
-        /** Never answers. */
+        /** Never responds. The request is still applied if {@code apply} is true. */
         record Hang(boolean apply) implements Behaviour {}
     }
 
@@ -112,7 +112,7 @@ public final class FakeNode {
         return "fake-" + index;
     }
 
-    /** Partitions that it holds a replica of, each with the store ids of its other replicas. */
+    /** Maps each partition that this node holds to the store IDs of the partition's other replicas. */
     java.util.Map<Integer, List<String>> partitions() {
         Ring ring = owner.ring();
         java.util.Map<Integer, List<String>> others = new java.util.TreeMap<>();
@@ -131,13 +131,13 @@ public final class FakeNode {
         return String.format("%016x", 0xabc0 + index);
     }
 
-    /** Asked for each request of a key, on any thread. */
+    /** Sets the supplier that selects the behaviour of each key request. It may be called on any thread. */
     public void behave(Supplier<Behaviour> next) {
         readsToo = true;
         behaviour = next;
     }
 
-    /** Lists keys as a release that knows no stored records and does not identify itself. */
+    /** Lists keys as an earlier release does: without stored records and without the node's store ID. */
     public void actAsEarlierRelease() {
         earlierRelease = true;
     }
@@ -156,19 +156,19 @@ public final class FakeNode {
         behave(() -> one);
     }
 
-    /** Writes only; it serves single reads. */
+    /** Applies the behaviour to every key request except single gets, which are served normally. */
     void alwaysWrites(Behaviour one) {
         behaviour = () -> one;
         readsToo = false;
     }
 
-    /** These, one for each request of a key, then normal service. */
+    /** Uses the given behaviours in order, one per key request, then serves normally. */
     public void script(Behaviour... behaviours) {
         Queue<Behaviour> queue = new ConcurrentLinkedQueue<>(java.util.List.of(behaviours));
         behave(() -> Optional.ofNullable(queue.poll()).orElse(SERVE));
     }
 
-    /** Requests of keys so far: gets, puts, deletes and batches. */
+    /** Returns the number of gets, puts, deletes, batches and key listings so far. */
     public int requests() {
         return requests.get();
     }
@@ -177,32 +177,32 @@ public final class FakeNode {
         return puts.get();
     }
 
-    /** Of the put that is being served; for clients with one put in flight. */
+    /** Returns the key of the put being served. Reliable only if the client has one put in flight. */
     public ByteString lastKey() {
         return lastKey;
     }
 
-    /** Of the put that came last. */
+    /** Returns the TTL of the most recent put. */
     public long lastTtlMillis() {
         return lastTtlMillis;
     }
 
-    /** The address that this node alone gives for itself. */
+    /** Sets the address that this node reports for itself. Other nodes still report its real address. */
     public void nameItself(String address) {
         ownAddress = address;
     }
 
-    /** How every node sees it in GetNodes; it serves all the same. */
+    /** Sets whether GetNodes reports this node as up. The node serves requests either way. */
     public void showAs(boolean nowUp) {
         up = nowUp;
     }
 
-    /** Sessions begun so far. */
+    /** Returns the number of sessions opened so far. */
     int sessions() {
         return sessions.get();
     }
 
-    /** Of the requests, those that came over a session. */
+    /** Returns the number of requests received over sessions. */
     int sessionRequests() {
         return sessionRequests.get();
     }
@@ -220,7 +220,7 @@ public final class FakeNode {
             try {
                 observer.onError(Status.UNAVAILABLE.asException());
             } catch (RuntimeException e) {
-                // its call is long over
+                // The call has already been closed.
             }
         });
     }
@@ -397,12 +397,13 @@ public final class FakeNode {
                     .orElse(0);
         }
 
-        /** Answers a session's requests by unary calls; an error outside of the protocol ends the session. */
+        /** Serves session requests with the unary handlers. An error without kvcluster details closes the session. */
         @Override
         public StreamObserver<SessionRequests> session(StreamObserver<SessionAnswers> answers) {
             sessions.incrementAndGet();
             answers.onNext(
-                    SessionAnswers.getDefaultInstance()); // as a stub can: it sends headers with its first message
+                    // Flushes the headers, which a stub sends with its first message.
+                    SessionAnswers.getDefaultInstance());
             return new StreamObserver<>() {
                 @Override
                 public void onNext(SessionRequests message) {
@@ -469,7 +470,7 @@ public final class FakeNode {
             }
         }
 
-        /** Pages of ten. */
+        /** Returns at most ten keys per page. */
         @Override
         public void listKeys(ListKeysRequest request, StreamObserver<ListKeysResponse> observer) {
             Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
@@ -503,7 +504,7 @@ public final class FakeNode {
                     .build();
         }
 
-        /** Pages of ten at most, as {@link #listKeys}. */
+        /** Returns at most ten keys per page, like {@link #listKeys}. */
         @Override
         public void findKeys(FindKeysRequest request, StreamObserver<FindKeysResponse> observer) {
             Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
@@ -535,7 +536,7 @@ public final class FakeNode {
             observer.onCompleted();
         }
 
-        /** Each operation behaves on its own. */
+        /** Runs one operation of a batch. The behaviour is selected separately for each operation. */
         private BatchResult one(BatchOperation operation, BatchRequest request) {
             BatchResult.Builder result = BatchResult.newBuilder();
             boolean asks = operation.getPut().hasIfVersion();

@@ -14,7 +14,7 @@ import io.kvcluster.proto.repair.ScrubStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Repair of one fake node: each look at a repair under way finds eight partitions more that are through. */
+/** The repair service of a fake node. Each status request that includes partitions completes eight more of them. */
 public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
     private static final int PER_LOOK = 8;
 
@@ -31,12 +31,12 @@ public final class FakeRepair extends RepairServiceGrpc.RepairServiceImplBase {
         this.node = node;
     }
 
-    /** Nothing goes on from here. */
+    /** Stops the repair from making further progress. */
     public synchronized void stick() {
         stuck = true;
     }
 
-    /** Its replicas differ from the others'. */
+    /** Makes this node report Merkle roots that differ from those of the other nodes. */
     public synchronized void differ() {
         root = 2;
     }

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Forwards TCP connections until it forgets the open ones: then it drops their packets and closes nothing. */
+/** A TCP proxy that can start discarding the traffic of its open connections without closing them. */
 final class ForgetfulProxy implements AutoCloseable {
     private final ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Flow> flows = new CopyOnWriteArrayList<>();
@@ -24,7 +24,7 @@ final class ForgetfulProxy implements AutoCloseable {
         return new Address(door.getInetAddress().getHostAddress(), door.getLocalPort());
     }
 
-    /** Accepted so far. */
+    /** Returns the number of connections accepted so far. */
     int connections() {
         return flows.size();
     }
@@ -42,7 +42,7 @@ final class ForgetfulProxy implements AutoCloseable {
                 Thread.ofVirtual().start(() -> flow.carry(flow.node, flow.client));
             }
         } catch (IOException closed) {
-            // the test is over
+            // The test has closed the proxy.
         }
     }
 
@@ -66,7 +66,7 @@ final class ForgetfulProxy implements AutoCloseable {
                     }
                 }
             } catch (IOException broken) {
-                // closes both, as a proxy does
+                // Closing the streams closes both sockets, as a real proxy would.
             }
         }
     }

@@ -259,7 +259,7 @@ class KvClientTest {
         });
     }
 
-    /** As a process that has just started. A write that it keeps would be unknown. */
+    /** Models a process that has just started. A write that it left unanswered would have an unknown outcome. */
     @Test
     void aNodeThatTellsOfTheRingButServesNoReadGetsNoWrite() {
         connected();
@@ -275,7 +275,7 @@ class KvClientTest {
         assertThat(primary.puts()).isEqualTo(puts);
     }
 
-    /** Its first reads were fast, and then it is slow. */
+    /** The node serves the client's probe reads quickly, but never responds to writes. */
     @Test
     void aNodeThatIsTrustedAgainKeepsOneRequestWaitingAndNotAll() {
         connected();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The client's conclusions from a broken and from a refused TCP connection. */
+/** Tests the outcomes that the client reports for broken and refused TCP connections. */
 class RealConnectionsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final RequestOptions QUORUM = RequestOptions.DEFAULT.at(Level.QUORUM);
@@ -40,7 +40,7 @@ class RealConnectionsTest {
         }
     }
 
-    /** As a NAT that forgets a flow: neither side is told. */
+    /** Models a NAT that drops a flow without notifying either side. */
     @Test
     void aConnectionThatSilentlyCarriesNothingIsReplacedWithinSeconds() throws IOException {
         try (FakeCluster cluster = FakeCluster.onLoopback(1);
@@ -50,7 +50,7 @@ class RealConnectionsTest {
                 assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
                 int before = proxy.connections();
                 proxy.forget();
-                // Nothing is asked meanwhile.
+                // The client must detect the dead connection while the test sends no requests.
                 await().atMost(Duration.ofSeconds(25)).until(() -> proxy.connections() > before);
                 assertThat(client.get(KEY, QUORUM)).isInstanceOf(GetOutcome.Found.class);
             }

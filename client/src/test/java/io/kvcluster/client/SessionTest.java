@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The client's conclusions about operations of a session, on real connections. */
+/** Tests the outcomes of operations sent over a session, on real connections. */
 class SessionTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final RequestOptions QUORUM = RequestOptions.DEFAULT.at(Level.QUORUM);
@@ -21,7 +21,7 @@ class SessionTest {
     private final FakeNode node = cluster.node(0);
     private final KvClient client = KvClient.connect(KvClientConfig.of(cluster.seed(0)));
 
-    /** The first operations go one by one while the session is opened. */
+    /** Waits for the session to open. Until then, the client uses unary calls. */
     @BeforeEach
     void open() {
         await().atMost(Duration.ofSeconds(60)).until(() -> {

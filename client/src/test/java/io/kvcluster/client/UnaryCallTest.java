@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The result of a request whose connection ends, on a real connection that takes one call at a time. */
+/** Tests the outcome of a request whose connection closes. The real connection allows one call at a time. */
 class UnaryCallTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

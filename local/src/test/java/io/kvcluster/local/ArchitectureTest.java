@@ -14,7 +14,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Which room may use which. */
+/** Checks the allowed dependencies between packages. */
 class ArchitectureTest {
     private static final String ROOT = "io.kvcluster.local";
     private static final JavaClasses ALL = new ClassFileImporter()
@@ -23,7 +23,7 @@ class ArchitectureTest {
 
     private static final List<String> ROOMS = List.of("controllers", "kubelet", "proxy", "cli");
 
-    /** Each room with the rooms that it may use. */
+    /** Maps each package to the packages that it may use. */
     private static final Map<String, List<String>> ARROWS =
             Map.of("controllers", List.of(), "kubelet", List.of("controllers"), "proxy", List.of());
 

@@ -28,8 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * Clusters without storage nodes, to measure an operator: an API server that counts its requests, its controllers, and pods without
- * processes. Each pod is ready at once and has an address, where {@link FakeNodes} answer.
+ * Simulates clusters without storage processes, for testing and measuring the operator. It runs an API server that
+ * counts requests, the controllers and a fake kubelet. Each pod immediately becomes ready and gets an address that
+ * {@link FakeNodes} serves.
  */
 final class FakeFleet implements AutoCloseable {
     static final int PODS = 3;
@@ -44,7 +45,7 @@ final class FakeFleet implements AutoCloseable {
     private final Thread kubelet;
     private volatile boolean stopping;
 
-    /** @param capacity clusters that there may be */
+    /** @param capacity maximum number of clusters */
     FakeFleet(Path folder, int capacity) throws IOException {
         Clock clock = Clock.systemUTC();
         store = ObjectStore.open(folder.resolve("objects.journal"));
@@ -60,7 +61,7 @@ final class FakeFleet implements AutoCloseable {
         return server.url();
     }
 
-    /** Another port for the same objects, so that the requests of one client can be told apart. */
+    /** Serves the same objects on another port, so that one client's requests can be audited separately. */
     ApiServer endpoint(int port, RequestAuditor audit) throws IOException {
         return ApiServer.start(resources, PodLogs.NONE, Clock.systemUTC(), port, audit);
     }
@@ -69,7 +70,7 @@ final class FakeFleet implements AutoCloseable {
         return TestApi.client(server.url());
     }
 
-    /** Clusters with everything by default, named c0, c1 and so on. */
+    /** Creates clusters with the default spec, named c0, c1 and so on. The index {@code to} is exclusive. */
     void create(int from, int to) {
         for (int i = from; i < to; i++) {
             ObjectNode cluster = Json.object();
@@ -80,7 +81,7 @@ final class FakeFleet implements AutoCloseable {
         }
     }
 
-    /** How many clusters are in a phase. */
+    /** Returns the number of clusters in the given phase. */
     long inPhase(String phase) {
         return resources.list(kvClusters(), "default").stream()
                 .filter(cluster -> Json.text(cluster, "status", "phase").equals(phase))
@@ -96,7 +97,7 @@ final class FakeFleet implements AutoCloseable {
         requests.computeIfAbsent(what, _ -> new AtomicLong()).incrementAndGet();
     }
 
-    /** Requests so far: "watch", "read" and "write". */
+    /** Returns the request counts so far under the keys "watch", "read" and "write". */
     Map<String, Long> requests() {
         Map<String, Long> counts = new TreeMap<>();
         List.of("read", "watch", "write").forEach(what -> counts.put(what, 0L));
@@ -115,7 +116,7 @@ final class FakeFleet implements AutoCloseable {
                     resources.list(BuiltInKinds.POD, "").forEach(this::run);
                     if (watch.poll(1, TimeUnit.SECONDS) != null) {
                         while (watch.poll(0, TimeUnit.SECONDS) != null) {
-                            // one run serves all changes
+                            // Drain the queued events: the next listing covers them all.
                         }
                     }
                 }

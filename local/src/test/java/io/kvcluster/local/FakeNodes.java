@@ -39,7 +39,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Stand-ins for storage nodes: each has its own address, takes rings, and reports each second. */
+/** Fake storage nodes. Each has its own address, accepts rings and reports its status every second. */
 final class FakeNodes implements AutoCloseable {
     private static final int PORT = 50052;
     private static final int PER_NETWORK = 250;
@@ -50,9 +50,9 @@ final class FakeNodes implements AutoCloseable {
     private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor();
     private final List<String> addresses;
 
-    /** @param capacity how many nodes there may be */
+    /** @param capacity maximum number of nodes */
     FakeNodes(int capacity) throws IOException {
-        // Beside the networks of local mode, which are all of 127.0.
+        // Derived from the PID, so that concurrent test processes rarely use the same addresses.
         long network = 64 + ProcessHandle.current().pid() % 60;
         addresses = java.util.stream.IntStream.range(0, capacity)
                 .mapToObj(i -> "127." + network + "." + (1 + i / PER_NETWORK) + "." + (1 + i % PER_NETWORK))
@@ -72,19 +72,19 @@ final class FakeNodes implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getByName(address), PORT);
     }
 
-    /** A node for a pod, and its address. */
+    /** Starts a node for the pod and returns its address. */
     synchronized String start(String pod) {
         String address = addresses.get(byAddress.size());
         byAddress.put(address, new FakeNode(pod, byAddress.size() + 1));
         return address;
     }
 
-    /** Every node reports this message, which changes nothing for its cluster. */
+    /** Makes every node report the given phase message, which does not affect the state of its cluster. */
     void reportPhaseMessage(String message) {
         byAddress.values().forEach(node -> node.setMessage(message));
     }
 
-    /** A node that ends its streams and opens no more. */
+    /** Makes the pod's node fail its status streams and reject new ones. */
     void kill(String pod) {
         byAddress.values().stream().filter(node -> node.pod.equals(pod)).forEach(FakeNode::die);
     }

@@ -24,7 +24,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator whose informers are cut off marks its answers as stale, and is not restarted for it. */
+/** An operator whose informers are disconnected marks its responses as stale, but still passes its liveness probe. */
 class InformerHealthTest {
     @TempDir
     Path folder;
@@ -54,7 +54,7 @@ class InformerHealthTest {
         }
     }
 
-    /** A process that ended instead would be started again after ever longer pauses. */
+    /** If the operator exited instead, Kubernetes would restart it with an increasing backoff. */
     @Test
     void anOperatorThatStartsWhileTheApiServerIsAwayWaitsForIt() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 1)) {
@@ -64,7 +64,7 @@ class InformerHealthTest {
                 CompletableFuture<Operator> start = CompletableFuture.supplyAsync(
                         () -> Operator.start(OperatorConfig.inProcess("node:1"), client),
                         task -> Thread.ofVirtual().start(task));
-                deaf.accept().close(); // it asks, and gets no answer
+                deaf.accept().close(); // The operator's first request gets no response.
                 deaf.close();
                 fleet.create(0, 1);
                 try (ApiServer _ = fleet.endpoint(port, RequestAuditor.NONE);

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pods as real processes: StatefulSets, volumes, probes and restarts on one machine. Takes some 20 s. */
+/** Tests StatefulSets, volumes, probes and restarts with pods that run as local processes. Takes about 20 s. */
 class LocalClusterTest {
     @TempDir
     Path folder;

@@ -18,7 +18,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An API server whose CRD is not the operator's: helm never changes one that is installed. */
+/** The installed CRD differs from the operator's, which happens because Helm never upgrades an installed CRD. */
 class OlderDefinitionTest {
     @TempDir
     Path folder;
@@ -27,7 +27,7 @@ class OlderDefinitionTest {
     void theStatusGoesOnWithoutWhatItLacksAndTheNextOperatorThatMayBringsTheWhole() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 1);
                 KubernetesClient client = fleet.client()) {
-            // The definition of a newer operator is not replaced.
+            // The operator does not replace a CRD with a higher revision.
             without(client, "selector", "999999");
             try (Operator _ = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
                 fleet.create(0, 1);

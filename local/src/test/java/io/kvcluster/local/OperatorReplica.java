@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** One of several operators: a process that takes part in the election, with its own port of the API server. */
+/**
+ * An operator process that takes part in leader election. It uses its own API server port, so that its writes can be
+ * recorded.
+ */
 final class OperatorReplica implements AutoCloseable {
     private final List<String> writes = new CopyOnWriteArrayList<>();
     private final ApiServer endpoint;
@@ -57,12 +60,12 @@ final class OperatorReplica implements AutoCloseable {
         }
     }
 
-    /** Its writes, without those of the lease. */
+    /** Returns this replica's write requests, excluding lease updates and permission checks. */
     List<String> writes() {
         return List.copyOf(writes);
     }
 
-    /** The body; empty while the process does not run or does not listen. */
+    /** Sends a GET request and returns the body, or an empty string if the process does not respond. */
     String ask(String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .timeout(Duration.ofSeconds(2))
@@ -76,7 +79,7 @@ final class OperatorReplica implements AutoCloseable {
         }
     }
 
-    /** STOP or CONT. */
+    /** Sends a signal, such as STOP or CONT, to the process. */
     void signal(String signal) {
         try {
             int code = new ProcessBuilder("kill", "-" + signal, String.valueOf(process.pid()))

@@ -35,7 +35,7 @@ class ScaleSubresourceTest {
                             .withLabelSelector(scale.getStatus().getSelector())
                             .list()
                             .getItems())
-                    .as("its own pods and nobody else's")
+                    .as("the selector matches only this cluster's pods")
                     .hasSize(3)
                     .allMatch(pod -> pod.getMetadata().getName().startsWith("c0-"));
 

@@ -18,7 +18,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole operator on the embedded API server, which counts its requests. */
+/** Runs the full operator against the embedded API server and counts its requests. */
 class SettledClusterTest {
     private static final int PASSES = 8;
     private static final String PASSED = "kvcluster_operator_reconcile_duration_seconds_count{outcome=\"done\"} ";
@@ -42,7 +42,7 @@ class SettledClusterTest {
             assertThat(fleet.requests()).isEqualTo(before);
 
             assertThat(ask(operator, "/clusters"))
-                    .as("looking costs nothing either")
+                    .as("the operator's HTTP API responds from its cache")
                     .contains("\"membersUp\":3", "\"stale\":false")
                     .doesNotContain("\"stale\":true");
             assertThat(ask(operator, "/clusters/default/c1/mapping?key=k")).contains("\"primary\":{\"name\":\"c1-");
@@ -53,7 +53,9 @@ class SettledClusterTest {
             await().until(() -> fleet.inPhase("Degraded") == 1);
             assertThat(ask(operator, "/clusters/default/c0/nodes")).contains("\"status\":\"DOWN\"");
             assertThat(ask(operator, "/clusters/default/c1/nodes")).doesNotContain("DOWN");
-            assertThat(fleet.writes()).as("what is counted counts").isGreaterThan(before.get("write"));
+            assertThat(fleet.writes())
+                    .as("the request counter registers writes")
+                    .isGreaterThan(before.get("write"));
         }
     }
 
@@ -92,7 +94,7 @@ class SettledClusterTest {
         }
     }
 
-    /** Each report of the nodes starts a pass, though it changes nothing. */
+    /** Triggers reconciliations with node status reports that require no change. */
     private static void passes(FakeFleet fleet, Operator operator, String word) throws Exception {
         long start = passed(operator);
         for (int i = 1; i <= PASSES; i++) {

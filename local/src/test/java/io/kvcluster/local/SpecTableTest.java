@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The embedded API server gives every KvCluster of the table its verdict. */
+/**
+ * Checks that the embedded API server accepts or rejects each KvCluster in {@link SpecTable} as the table specifies.
+ */
 class SpecTableTest {
     private static final WriteOptions STRICT =
             new WriteOptions(false, "test", false, WriteOptions.UnknownFields.STRICT);

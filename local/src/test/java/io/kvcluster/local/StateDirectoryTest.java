@@ -50,7 +50,7 @@ class StateDirectoryTest {
         }
     }
 
-    /** One x for each start on the pod's volume. */
+    /** Returns one "x" for each time a pod has started on this volume. */
     private static String starts(TinyCluster tiny) {
         return TinyCluster.await().ignoreExceptions().until(() -> tiny.ask("t-0", "/starts"), text -> !text.isEmpty());
     }

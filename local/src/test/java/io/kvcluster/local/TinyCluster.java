@@ -53,7 +53,9 @@ final class TinyCluster implements AutoCloseable {
         cluster.resources().create(kind, "default", yaml(text), AS_TEST);
     }
 
-    /** A StatefulSet of tiny pods, with further environment variables as name=value. */
+    /**
+     * Creates a StatefulSet of {@link TinyPod} pods. Additional environment variables have the form {@code name=value}.
+     */
     void createSet(String name, int replicas, String policy, String... environment) throws IOException {
         create(BuiltInKinds.STATEFUL_SET, """
                 metadata: {name: %s}

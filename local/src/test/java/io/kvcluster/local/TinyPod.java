@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The program that stands for a container in tests: counts its starts in its data folder, shows its environment and mounted
- * file, can be made unready, and can be told to end.
+ * A stand-in for a container in tests. It counts its starts in its data directory, serves its environment and mounted
+ * file over HTTP, and can be made to become unready or to exit at startup.
  */
 final class TinyPod {
     private static volatile boolean ready = true;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two replicas of the operator as separate processes, and the lease that one of them holds. */
+/** Tests leader election between two operator replicas that run as separate processes. */
 class TwoOperatorsTest {
     @TempDir
     Path folder;
@@ -49,18 +49,23 @@ class TwoOperatorsTest {
                 await().until(() -> fleet.inPhase("Ready") == 3);
                 assertThat(first.writes().subList(before, first.writes().size()).stream()
                                 .filter(write -> !isFinalizer(write)))
-                        .as("whoever was away does not write on what it knew before")
+                        .as("the former leader makes no writes based on stale state")
                         .isEmpty();
                 assertThat(second.ask("/nodes")).contains("CLUSTER_NOT_NAMED");
 
                 second.signal("TERM");
                 await().until(() -> !second.isAlive());
-                assertThat(holderOfTheLease(fleet)).as("given back").isNullOrEmpty();
+                assertThat(holderOfTheLease(fleet))
+                        .as("the lease is released on shutdown")
+                        .isNullOrEmpty();
             }
         }
     }
 
-    /** The lease lasts an hour more: the successor goes on earlier only because it sees that the holder has no pod. */
+    /**
+     * The lease is valid for another hour, so the standby can take over only by detecting that the holder's pod is
+     * gone.
+     */
     @Test
     void whoseLeaderIsGoneWithItsPodDoesNotWaitForTheLeaseToEnd() throws Exception {
         try (FakeFleet fleet = new FakeFleet(folder, 1);
@@ -117,7 +122,10 @@ class TwoOperatorsTest {
                 .build();
     }
 
-    /** The framework adds the finalizer to a new cluster before the first pass; all replicas add the same one. */
+    /**
+     * The Operator SDK adds the finalizer to a new cluster before the first reconciliation. All replicas add the same
+     * one, so this write is harmless.
+     */
     private static boolean isFinalizer(String write) {
         return write.matches("PATCH /apis/kvcluster.io/v1beta1/namespaces/default/kvclusters/c[12]");
     }

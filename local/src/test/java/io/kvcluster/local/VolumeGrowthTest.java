@@ -22,7 +22,10 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole operator grows volumes on the embedded API, which resizes at once where the storage class allows it, and refuses where not. */
+/**
+ * Tests volume expansion with the full operator. The embedded API server resizes a PVC immediately if its storage class
+ * allows expansion, and rejects the request otherwise.
+ */
 class VolumeGrowthTest {
     @TempDir
     Path folder;
@@ -82,7 +85,7 @@ class VolumeGrowthTest {
                     }));
 
             patch(client, "{\"spec\":{\"podTemplate\":{\"metadata\":{\"annotations\":{\"round\":\"two\"}}}}}");
-            // Nobody ends these pods: one that the operator deletes stays, being deleted.
+            // No kubelet terminates these pods, so a pod that the operator deletes stays in Terminating.
             await().until(() -> client.pods().list().getItems().stream()
                     .anyMatch(pod -> pod.getMetadata().getDeletionTimestamp() != null));
             assertThat(sizes(client)).containsOnly("10Gi");

@@ -89,8 +89,8 @@ class BenchTest {
     void aRateIsTheRateThatWasAsked() throws InterruptedException {
         long begin = System.nanoTime();
         BenchResult result = new Bench(client, plan(50, true).with(Level.QUORUM, 50, new Pace.Open(200))).run(_ -> {});
-        // What was due while measuring was answered or is told as behind; never is there more than was due since the
-        // start.
+        // Requests scheduled during the measurement either completed or count as backlog. The total sent never exceeds
+        // the number scheduled since the start.
         double due = 200 * result.seconds();
         assertThat(result.operations() + result.backlog().orElseThrow()).isGreaterThan((long) (0.9 * due));
         assertThat(cluster.nodes().stream().mapToLong(FakeNode::requests).sum() - 100)
@@ -98,7 +98,10 @@ class BenchTest {
         assertThat(result.failures()).isZero();
     }
 
-    /** One answer in flight at a time would be a closed loop: a stalled server must show as latency of all that was due meanwhile. */
+    /**
+     * An open-loop run keeps scheduling requests while servers stall, and measures latency from the scheduled time.
+     * Waiting for each response would hide the stall.
+     */
     @Test
     void whatIsDueWhileServersStallIsLateFromWhenItWasDue() throws InterruptedException {
         RequestOptions patient = RequestOptions.DEFAULT.within(Duration.ofMillis(400));

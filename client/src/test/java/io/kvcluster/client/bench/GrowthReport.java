@@ -15,16 +15,22 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What {@code build/bench-growth} measured, as a table and two plots: Server CPU time per operation over the number of nodes and
- * over the number of keys. Arguments: the directory for {@code growth.md}, {@code growth-nodes.svg} and {@code growth-keys.svg}, and the
- * result files of {@code kv bench}.
+ * Formats the results of {@code build/bench-growth} as a table and two plots: server CPU time per operation by node
+ * count and by key count.
+ *
+ * <p>Arguments: the output directory for {@code growth.md}, {@code growth-nodes.svg} and {@code growth-keys.svg}, then
+ * the result files of {@code kv bench}.
  */
 final class GrowthReport {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private GrowthReport() {}
 
-    /** One run. @param micros of CPU, of all servers, for each operation */
+    /**
+     * The result of one run.
+     *
+     * @param micros CPU time per operation, summed over all servers
+     */
     private record Point(int nodes, int keys, double asked, double done, double micros, double p50, double p99) {
         static Point read(Path file) {
             try {

@@ -20,12 +20,13 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What {@code build/bench-start} runs: fresh clusters, one after the other, each under full load from its first moment. One process loads them
- * all, so that only the servers are cold; the first cluster is there for its sake and not counted.
+ * The driver of {@code build/bench-start}. Starts fresh clusters one after another and puts each under full load as
+ * soon as it is ready. One process generates all load, so only the servers are cold. The first cluster warms up this
+ * process and is not counted.
  *
- * <p>Arguments: rounds, seconds of load for each cluster, operations after which it ends sooner (0: none), the nodes' addresses with commas, and
- * for each candidate its name and the program that starts its nodes. That program prints "ready" and the nodes' process ids, and ends the nodes
- * when its input ends.
+ * <p>Arguments: the number of rounds, the seconds of load per cluster, the operation count that stops a run early (0
+ * for no limit), the comma-separated node addresses, and for each candidate its name and the program that starts its
+ * nodes. That program prints "ready" and the nodes' process IDs, and stops the nodes when its standard input closes.
  */
 final class StartBench {
     private static final int DRIVER_SECONDS = 20;
@@ -136,7 +137,7 @@ final class StartBench {
                         .sum());
     }
 
-    /** Only of a run that was long enough for both. */
+    /** Compares initial and warm throughput. Prints nothing if the run is too short to cover both periods. */
     private static void summarize(List<Long> done) {
         int last = done.size() - 1;
         if (last < FIRST_INTERVALS + WARM_INTERVALS) {
@@ -154,7 +155,7 @@ final class StartBench {
                 first / warm);
     }
 
-    /** Processor time of a process since its start. */
+    /** Reads the CPU time that a process has used since it started. */
     private record NodeCpu(Path threads, ProcessHandle process) {
         static NodeCpu of(long pid) {
             return new NodeCpu(
@@ -166,7 +167,7 @@ final class StartBench {
             return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
         }
 
-        /** Of the threads whose names begin so; 0 where the platform does not tell. */
+        /** Returns the CPU time of the threads whose names have the given prefix, or 0 if it is unavailable. */
         double seconds(String name) {
             long ticks = 0;
             try (DirectoryStream<Path> all = Files.newDirectoryStream(threads)) {

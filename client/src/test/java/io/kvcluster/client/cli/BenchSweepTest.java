@@ -54,7 +54,7 @@ class BenchSweepTest {
                 .contains("quorum, 50% reads, 100/s target")
                 .contains("--rate=50,100")
                 .doesNotContain("<script");
-        // Nothing is fetched: the only addresses in it are names of XML vocabularies.
+        // The report loads no external resources: its only URL is the SVG namespace.
         assertThat(html.replace("http://www.w3.org/2000/svg", ""))
                 .doesNotContain("http://")
                 .doesNotContain("https://");

@@ -85,7 +85,7 @@ class ExportTest {
         assertThat(Path.of("-")).doesNotExist();
     }
 
-    /** A key that only one replica has is in no list of one of the two others; it is in that of any majority with it. */
+    /** The first replica does not list the key, but every majority includes a replica that does. */
     @Test
     void aKeyThatOneReplicaOfTheMajorityLacksIsExported() throws IOException {
         ByteString key = ByteString.copyFromUtf8("key-7");
@@ -117,7 +117,7 @@ class ExportTest {
         assertThat(cut.err()).contains("kv export --resume " + file());
         int before = exported().size();
         assertThat(before).isBetween(1, KEYS);
-        // What was on its way when it was cut off has no line in the progress.
+        // Simulates a partial line that was written after the last update of the progress file.
         Files.writeString(file(), Files.readString(file()) + "{\"key\":\"torn");
         cluster.nodes().forEach(node -> node.always(FakeNode.SERVE));
         assertThat(export().err()).contains("already exists");

@@ -147,7 +147,10 @@ class ImportAndVerifyTest {
         assertThat(verify().code()).isEqualTo(0);
     }
 
-    /** The older line differs from the acknowledged value: to put it again would undo the newer one, and verify would agree. */
+    /**
+     * The older line differs from the acknowledged value. Writing it again would overwrite the newer value, and verify
+     * would not detect that.
+     */
     @Test
     void aResumedRunLeavesTheLastRecordOfAKeyInPlace() throws IOException {
         String text = """
@@ -314,7 +317,7 @@ class ImportAndVerifyTest {
         return directory.resolve("acked");
     }
 
-    /** Mostly serves; else one of the ways in which nodes fail. */
+    /** Serves most requests, and fails the rest in randomly chosen ways. */
     private static Supplier<Behaviour> erratic(int seed) {
         Random random = new Random(seed);
         return () -> switch (random.nextInt(100)) {

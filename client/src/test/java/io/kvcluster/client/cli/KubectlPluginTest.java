@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/kubectl-kv} with a kubectl that knows one cluster, whose pods are fake nodes. */
+/** Tests {@code bin/kubectl-kv} against a stub kubectl with one cluster, whose pods are fake nodes. */
 class KubectlPluginTest {
     private static final Path PLUGIN = Path.of("../bin/kubectl-kv");
 
@@ -28,7 +28,7 @@ class KubectlPluginTest {
 
     @BeforeEach
     void install() throws IOException {
-        // Their own addresses mean nothing outside of the cluster.
+        // The addresses that the nodes advertise are unreachable from outside the cluster.
         cluster.nodes().forEach(node -> node.nameItself("127.24.9.9:1"));
         Files.copy(PLUGIN, script("kubectl-kv", ""), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         script("kv", """

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
-/** One run of the command line. */
+/** The exit code and output of one in-process run of the CLI. */
 record Kv(int code, String out, String err) {
     static Kv run(String... args) {
         StringWriter out = new StringWriter();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command as a process, with its output in a file and in a locale that knows ASCII alone, as under cron. */
+/** Runs the CLI as a separate process with its output redirected to a file and an ASCII-only locale, as under cron. */
 class KvProcessTest {
     @TempDir
     private Path directory;
@@ -46,7 +46,7 @@ class KvProcessTest {
         assertThat(new String(kv("get", "-o", "json", "bin"), UTF_8)).contains("\"encoding\" : \"base64\"");
     }
 
-    /** By way of a script: its bytes do not depend on the locale of this process. */
+    /** Runs the CLI through a script, so that the argument bytes do not depend on the locale of this process. */
     private byte[] kv(String... arguments) throws IOException, InterruptedException {
         Path out = directory.resolve("out");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

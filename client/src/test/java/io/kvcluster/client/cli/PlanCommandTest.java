@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An operator whose answers a test sets, and that records the requests. */
+/** Tests {@code kv plan} against a stub operator that records requests and returns a configurable response. */
 class PlanCommandTest {
     private static final String PLAN = """
             {"namespace": "ns", "cluster": "demo", "observedAt": "2026-03-01T12:00:00Z", "stale": false, "ringEpoch": 7,

@@ -95,7 +95,7 @@ class RecordSourceTest {
         assertThat(read(text, named)).contains(entry("b", "dr\u00fcben \u20ac"));
     }
 
-    /** Each would lose something, or could be meant in two ways. */
+    /** Each input is ambiguous or cannot be imported without losing data. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '~',
@@ -238,7 +238,7 @@ class RecordSourceTest {
                 .isEmpty();
     }
 
-    /** A pipe gives as much as there is; a problem far behind is told with its own line. */
+    /** A pipe delivers input in arbitrary chunks. An error many chunks later must still report the correct line. */
     @Test
     void linesAreCountedOverAllPieces() {
         String many = "{\"key\": \"k\", \"value\": \"v\u00fc\"}\r\n".repeat(5000);

@@ -48,7 +48,7 @@ class LinearizabilityPropertyTest {
         }
     }
 
-    /** Puts over values are among them; most of these histories are wrong somewhere. */
+    /** The histories include compare-and-set operations. Most of them are not linearizable. */
     @Property(tries = 4000)
     void compareAndSetIsNeverBlamedForWhatHasAnOrder(@ForAll long seed, @ForAll @IntRange(min = 2, max = 8) int size) {
         Random random = new Random(seed);

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The definition of linearizability of one register, tried out order by order. For a dozen operations. */
+/**
+ * A reference linearizability checker for one register that tries every order. Practical for about a dozen operations.
+ */
 final class NaiveRegister {
     private final List<Operation> operations;
     private final Set<State> visited = new HashSet<>();

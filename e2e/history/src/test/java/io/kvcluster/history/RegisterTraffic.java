@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Histories of a register that is atomic by construction: each operation has one instant at which it takes effect. */
+/**
+ * Generates histories of a register that are linearizable by construction: each operation takes effect at a single
+ * instant.
+ */
 final class RegisterTraffic {
     private final Random random;
     private long id;
@@ -18,7 +21,11 @@ final class RegisterTraffic {
 
     private record Timed(long instant, Operation draft) {}
 
-    /** @param clients each works through its operations one after the other; all on one key */
+    /**
+     * Generates operations on one key.
+     *
+     * @param clients number of concurrent clients, each of which runs its operations sequentially
+     */
     List<Operation> onOneKey(String key, int clients, int operationsPerClient, double unknown, double deletes) {
         List<Timed> timed = new ArrayList<>();
         for (int client = 0; client < clients; client++) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Which room may use which; nothing here knows kvcluster. */
+/** Checks the allowed dependencies between packages, and that this module uses no other kvcluster module. */
 class ArchitectureTest {
     private static final String ROOT = "io.kvcluster.kubeapi";
     private static final JavaClasses ALL = new ClassFileImporter()

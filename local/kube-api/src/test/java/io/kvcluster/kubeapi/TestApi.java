@@ -35,7 +35,7 @@ public record TestApi(ObjectStore store, Resources resources, ApiServer server) 
         return client(server.url());
     }
 
-    /** Of an API server of the tests. */
+    /** Creates a client for the test API server at the given URL. */
     public static KubernetesClient client(String url) {
         return new KubernetesClientBuilder()
                 .withHttpClientFactory(new JdkHttpClientFactory())

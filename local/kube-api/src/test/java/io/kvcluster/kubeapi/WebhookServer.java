@@ -26,8 +26,9 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * A mutating webhook with its own certificate. {@code /mark} gives objects a label, sets the {@code k} of a ConfigMap and takes
- * images of pod templates from a mirror, {@code /deny} denies, {@code /broken} fails.
+ * A mutating webhook with a self-signed certificate. {@code /mark} adds a label, overwrites the key {@code k} of a
+ * ConfigMap and redirects the pod template's image to a mirror. {@code /deny} denies the request, and {@code /broken}
+ * responds with HTTP 500.
  */
 public final class WebhookServer implements AutoCloseable {
     private static final String PASSWORD = "password";
@@ -48,7 +49,11 @@ public final class WebhookServer implements AutoCloseable {
         server.start();
     }
 
-    /** @param address of this machine, as the API server reaches it */
+    /**
+     * Generates a certificate and starts the webhook on a free port.
+     *
+     * @param address a local IP address that the API server can reach
+     */
     public static WebhookServer start(Path folder, String address) throws Exception {
         Path keys = folder.resolve("webhook.p12");
         Process keytool = new ProcessBuilder(
@@ -97,7 +102,7 @@ public final class WebhookServer implements AutoCloseable {
         return "-----BEGIN CERTIFICATE-----\n" + body + "\n-----END CERTIFICATE-----\n";
     }
 
-    /** A configuration that sends it every write of those kinds. */
+    /** Returns a configuration that sends every create and update of the given resources to {@code /mark}. */
     public MutatingWebhookConfiguration marking(String groups, String resources) {
         return Serialization.unmarshal(
                 """
@@ -114,13 +119,13 @@ public final class WebhookServer implements AutoCloseable {
                 """.formatted(host(), caBundle(), groups, resources), MutatingWebhookConfiguration.class);
     }
 
-    /** Host and port. */
+    /** Returns the address as {@code host:port}. */
     public String host() {
         return server.getAddress().getAddress().getHostAddress() + ":"
                 + server.getAddress().getPort();
     }
 
-    /** For {@code clientConfig.caBundle}. */
+    /** Returns the value for {@code clientConfig.caBundle}. */
     public String caBundle() {
         return Base64.getEncoder().encodeToString(authority.getBytes(StandardCharsets.US_ASCII));
     }
@@ -130,7 +135,7 @@ public final class WebhookServer implements AutoCloseable {
         return requests.get();
     }
 
-    /** Does this before each answer. */
+    /** Sets an action to run before each response. */
     void meanwhile(Runnable action) {
         meanwhile = action;
     }

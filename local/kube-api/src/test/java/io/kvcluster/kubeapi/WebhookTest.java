@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Events during the call of a webhook, which the conformance table cannot show. */
+/** Tests API requests made while a webhook call is in progress, which the conformance table cannot express. */
 class WebhookTest {
     @TempDir
     Path folder;
@@ -70,7 +70,7 @@ class WebhookTest {
                         .getData())
                 .containsOnly(Map.entry("a", "1"), Map.entry("b", "2"), Map.entry("c", "3"));
         assertThat(webhook.requests())
-                .as("created, both applied, the first again")
+                .as("one create, two applies and a retry of the first apply")
                 .isEqualTo(4);
     }
 

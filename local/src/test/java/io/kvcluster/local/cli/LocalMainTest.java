@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands as a user types them; {@code up} runs as a separate process. */
+/** Tests the {@code kv local} commands. {@code up} runs as a separate process. */
 class LocalMainTest {
     @TempDir
     Path folder;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of the API server's conformance table that show what controllers do. */
+/** Runs the steps of the API server's conformance table that cover controllers. */
 class ControllersConformanceTest {
     @TempDir
     Path dir;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The controllers without a kubelet: pods are made ready by hand. */
+/** Tests the controllers without a kubelet. The tests mark pods as ready themselves. */
 class ControllersTest {
     private static final WriteOptions AS_TEST = WriteOptions.forManager("test");
 

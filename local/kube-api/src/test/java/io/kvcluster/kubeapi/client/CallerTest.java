@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requests as they come over the wire, with the headers that matter: of kubectl, and of pages that must not get in. */
+/** Sends raw HTTP requests with the headers of kubectl, and of web pages that the server must reject. */
 class CallerTest {
     private static final String TABLE =
             "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,application/json";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The requests of a Kubernetes client library, over HTTP. */
+/** Tests the API server over HTTP with the Fabric8 Kubernetes client. */
 class ClientTest {
     @TempDir
     Path folder;

@@ -26,8 +26,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * Sends the requests of the table to an API server, embedded or real, and notes a verdict for each. Steps with
- * {@code controllers} are for a cluster with controllers: {@code only} there, {@code too} because those steps build on them.
+ * Sends the requests in {@code table.yaml} to an embedded or real API server and records a verdict (a normalized
+ * response) for each. A step with {@code controllers: only} requires a cluster with controllers. A step with {@code
+ * controllers: too} runs with or without them, because controller steps depend on it.
  */
 public final class Conformance {
     static final String NAMESPACE = "conf-kvcluster";
@@ -39,7 +40,7 @@ public final class Conformance {
     private final String url;
     private final Map<String, String> saved = new HashMap<>(Map.of("ns", NAMESPACE));
 
-    /** Which steps of the table are sent. */
+    /** Selects the steps of the table to run. */
     public enum Steps {
         ALL,
         OF_THE_API_SERVER,
@@ -55,7 +56,7 @@ public final class Conformance {
         }
     }
 
-    /** @param webhook one that the API server can reach */
+    /** @param webhook a webhook that the API server can reach */
     public Conformance(KubernetesClient client, WebhookServer webhook) throws IOException {
         saved.put("hook", webhook.host());
         saved.put("ca", webhook.caBundle());
@@ -64,7 +65,7 @@ public final class Conformance {
         this.url = client.getConfiguration().getMasterUrl().replaceAll("/$", "");
     }
 
-    /** An address of this machine without a listener. */
+    /** Returns {@code host:port} for an unused port on the given local address. */
     private static String unused(String address) throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(address))) {
             return address + ":" + socket.getLocalPort();
@@ -78,7 +79,7 @@ public final class Conformance {
         }
     }
 
-    /** One test for each of these steps: its verdict is the one that a real API server (Kubernetes 1.34.4) gave. */
+    /** Returns one test per selected step, which compares its verdict with the one recorded from Kubernetes 1.34.4. */
     public Stream<DynamicTest> compareWithRecorded(Steps steps) throws Exception {
         Map<String, JsonNode> verdicts = run(steps);
         assertThat(verdicts).as("steps of the table").isNotEmpty();
@@ -90,7 +91,7 @@ public final class Conformance {
                                 .isEqualTo(recorded.path(verdict.getKey()).toPrettyString())));
     }
 
-    /** The verdicts by the name of the step, in order. */
+    /** Runs the steps and returns their verdicts by step name, in table order. */
     Map<String, JsonNode> run(Steps steps) throws Exception {
         prepare();
         Map<String, JsonNode> verdicts = new LinkedHashMap<>();
@@ -192,7 +193,7 @@ public final class Conformance {
         return isJson(response) && !Json.parse(response.body()).at(pointer).isMissingNode();
     }
 
-    /** Of an APIResourceList: the categories of the named kinds. */
+    /** Extracts the categories of the named resources from an APIResourceList. */
     private static ObjectNode categories(JsonNode resources, JsonNode names) {
         ObjectNode found = Json.object();
         for (JsonNode name : names) {
@@ -237,21 +238,21 @@ public final class Conformance {
         return step.path("body");
     }
 
-    /** Without the parts that differ from run to run: uids, versions, times. */
+    /** Masks the parts of a message that vary between runs: UIDs, resource versions and the order of causes. */
     private static String normal(String message) {
         return message.replaceAll("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}", "UID")
                 .replaceAll("record \\(\\d+\\)", "record (N)")
                 .replaceAll("(?s)is invalid: \\[.*", "is invalid: [see causes]");
     }
 
-    /** Without addresses of this run, and without the hashes of pod templates, of which each server has its own. */
+    /** Masks the addresses of this run and pod template hashes, which differ between servers. */
     private String normalText(String text) {
         return text.replaceAll("(z{9,})-[0-9a-z]{5,}", "$1-HASH")
                 .replace(saved.get("hook"), "HOOK")
                 .replace(saved.get("nobody"), "NOBODY");
     }
 
-    /** The real API server names several errors in the order of a hash map. */
+    /** Sorts the causes, because the real API server lists them in hash map order. */
     private static ArrayNode sortedCauses(JsonNode causes) {
         ArrayNode sorted = Json.array();
         java.util.stream.StreamSupport.stream(causes.spliterator(), false)

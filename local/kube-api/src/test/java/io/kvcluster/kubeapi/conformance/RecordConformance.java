@@ -8,8 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Records the verdicts of a real API server: {@code RecordConformance KUBECONFIG FILE ADDRESS}. It makes and removes
- * namespaces, a CustomResourceDefinition and webhooks of its own, which listen at an address of this machine that the API server reaches.
+ * Records the verdicts of a real API server: {@code RecordConformance KUBECONFIG FILE ADDRESS}. It creates and deletes
+ * its own namespaces, CustomResourceDefinition and webhooks. The webhooks listen on ADDRESS, a local address that the
+ * API server must be able to reach.
  */
 final class RecordConformance {
     private RecordConformance() {}

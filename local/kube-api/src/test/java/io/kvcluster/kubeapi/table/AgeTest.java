@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AgeTest {
-    /** The table of kubectl's own duration test. */
+    /** The cases come from kubectl's duration test. */
     @ParameterizedTest
     @CsvSource({
         "1, 1s",

@@ -1,5 +1,5 @@
-# Requests and what of their answers is compared. ${ns} is the namespace of the run; "save" keeps values for later steps.
-# "controllers: only" needs a cluster with controllers, "controllers: too" is sent there as well: the former build on it.
+# Requests, and the parts of their responses to compare. ${ns} is the namespace of the run; "save" keeps values for later steps.
+# "controllers: only" steps need a cluster with controllers. "controllers: too" steps also run there, as their prerequisites.
 # W = /apis/conformance.kvcluster.io/v1/namespaces/${ns}/widgets
 - {name: unknown path, method: GET, path: /apis/nothing.example/v1/things, compare: [code]}
 - {name: unknown object, method: GET, path: "W/none"}
@@ -120,14 +120,14 @@
 - {name: no protobuf, method: POST, path: "/api/v1/namespaces/${ns}/configmaps", type: application/x-none, body: {metadata: {name: z}}, compare: [code, reason]}
 - {name: exec on a missing pod, method: GET, path: "/api/v1/namespaces/${ns}/pods/none/log"}
 - {name: subresource that is not there, method: GET, path: "W/w/nothing", compare: [code]}
-# What is there already, in a namespace that others use too
+# Objects that already exist in a shared namespace
 - {name: service that exists, method: POST, path: "/api/v1/namespaces/${ns}/services", body: {metadata: {name: s}, spec: {ports: [{name: x, port: 80}]}}}
-# A definition older than its writer: the status has no such field
+# The CRD is older than the client and lacks a field that the client writes
 - {name: an older definition, method: POST, path: "W", body: {metadata: {name: older}, spec: {size: a}}, show: [/spec/size]}
 - {name: newer status field put, method: PATCH, path: "W/older/status", type: application/merge-patch+json, body: {status: {note: n, newer: 1}}, show: [/status]}
 - {name: newer status field strict, method: PATCH, path: "W/older/status?fieldValidation=Strict", type: application/merge-patch+json, body: {status: {note: n, newer: 2}}, compare: [code, reason]}
 - {name: newer status field applied, method: PATCH, path: "W/older/status?fieldManager=m", type: application/apply-patch+yaml, body: {apiVersion: conformance.kvcluster.io/v1, kind: Widget, metadata: {name: older}, status: {note: n, newer: 1}}}
-# The three ways to delete an owner
+# The three deletion propagation policies
 - {name: deleted with orphans, method: DELETE, path: "W/older?propagationPolicy=Orphan", show: [/kind, /metadata/finalizers]}
 - {name: another owner, method: POST, path: "W", body: {metadata: {name: owner}, spec: {size: a}}, show: [/spec/size]}
 - {name: deleted after its dependents, method: DELETE, path: "W/owner?propagationPolicy=Foreground", show: [/kind, /metadata/finalizers]}
@@ -143,14 +143,14 @@
 - {name: eviction with two budgets, method: POST, path: "/api/v1/namespaces/${ns}/pods/e/eviction", body: {apiVersion: policy/v1, kind: Eviction, metadata: {name: e}}}
 - {name: pod that never ran, method: POST, path: "/api/v1/namespaces/${ns}/pods", body: {apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app: e}}, spec: {schedulerName: nobody, automountServiceAccountToken: false, containers: [{name: x, image: "none:1"}]}}, show: [/status/phase]}
 - {name: eviction of a pod that never ran, method: POST, path: "/api/v1/namespaces/${ns}/pods/p/eviction", body: {apiVersion: policy/v1, kind: Eviction, metadata: {name: p}}, show: [/kind, /status, /code]}
-# What the categories of kubectl mean: "all" is a few built-in kinds
+# Resource categories: "all" includes only a few built-in kinds
 - {name: categories of the core group, method: GET, path: /api/v1, categories: [pods, services, configmaps, secrets, persistentvolumeclaims, endpoints, events, nodes, namespaces, pods/status]}
 - {name: categories of apps, method: GET, path: /apis/apps/v1, categories: [statefulsets, controllerrevisions, statefulsets/scale]}
 - {name: categories of policy, method: GET, path: /apis/policy/v1, categories: [poddisruptionbudgets]}
 - {name: categories of definitions, method: GET, path: /apis/apiextensions.k8s.io/v1, categories: [customresourcedefinitions]}
 - {name: categories of webhooks, method: GET, path: /apis/admissionregistration.k8s.io/v1, categories: [mutatingwebhookconfigurations]}
 - {name: a custom kind is in no category, method: GET, path: /apis/conformance.kvcluster.io/v1, categories: [widgets]}
-# Webhooks that change what is written
+# Mutating webhooks
 - {name: webhook that keeps its effects to itself, method: POST, path: /apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations, body: {apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {name: "${ns}"}, webhooks: [{name: mark.conformance.kvcluster.io, clientConfig: {url: "https://${hook}/mark"}, admissionReviewVersions: [v1]}]}}
 - {name: webhooks, controllers: too, method: POST, path: /apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations, body: {apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {name: "${ns}"}, webhooks: [{name: mark.conformance.kvcluster.io, clientConfig: {url: "https://${hook}/mark", caBundle: "${ca}"}, admissionReviewVersions: [v1], sideEffects: None, rules: [{apiGroups: [""], apiVersions: [v1], resources: [configmaps, pods], operations: [CREATE, UPDATE]}], namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: "${ns}"}}, objectSelector: {matchLabels: {hook: mark}}}, {name: deny.conformance.kvcluster.io, clientConfig: {url: "https://${hook}/deny", caBundle: "${ca}"}, admissionReviewVersions: [v1], sideEffects: None, rules: [{apiGroups: [""], apiVersions: [v1], resources: [configmaps, pods], operations: [CREATE, UPDATE]}], namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: "${ns}"}}, objectSelector: {matchLabels: {hook: deny}}}, {name: broken.conformance.kvcluster.io, clientConfig: {url: "https://${hook}/broken", caBundle: "${ca}"}, admissionReviewVersions: [v1], sideEffects: None, rules: [{apiGroups: [""], apiVersions: [v1], resources: [configmaps, pods], operations: [CREATE, UPDATE]}], namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: "${ns}"}}, objectSelector: {matchLabels: {hook: broken}}}, {name: nobody.conformance.kvcluster.io, clientConfig: {url: "https://${nobody}/", caBundle: "${ca}"}, admissionReviewVersions: [v1], sideEffects: None, rules: [{apiGroups: [""], apiVersions: [v1], resources: [configmaps, pods], operations: [CREATE, UPDATE]}], namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: "${ns}"}}, objectSelector: {matchLabels: {hook: nobody}}}, {name: ignored.conformance.kvcluster.io, clientConfig: {url: "https://${nobody}/", caBundle: "${ca}"}, admissionReviewVersions: [v1], sideEffects: None, failurePolicy: Ignore, rules: [{apiGroups: [""], apiVersions: [v1], resources: [configmaps, pods], operations: [CREATE, UPDATE]}], namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: "${ns}"}}, objectSelector: {matchLabels: {hook: ignored}}}]}, show: [/metadata/generation, /webhooks/0/failurePolicy, /webhooks/0/matchPolicy, /webhooks/0/reinvocationPolicy, /webhooks/0/timeoutSeconds, /webhooks/0/rules, /webhooks/0/objectSelector]}
 - {name: webhooks are known, controllers: too, method: POST, path: "/api/v1/namespaces/${ns}/configmaps?dryRun=All", body: {metadata: {name: h, labels: {hook: mark}}}, until: /metadata/labels/marked, show: [/metadata/labels]}
@@ -163,7 +163,7 @@
 - {name: webhook that fails, method: POST, path: "/api/v1/namespaces/${ns}/configmaps", body: {metadata: {name: k, labels: {hook: broken}}}}
 - {name: webhook out of reach, method: POST, path: "/api/v1/namespaces/${ns}/configmaps", body: {metadata: {name: k, labels: {hook: nobody}}}}
 - {name: webhook out of reach that may be, method: POST, path: "/api/v1/namespaces/${ns}/configmaps", body: {metadata: {name: k, labels: {hook: ignored}}, data: {k: v}}, show: [/data]}
-# Pods that a StatefulSet cannot have
+# StatefulSets whose pods are rejected
 - {name: set with a name too long for its pods, controllers: too, method: POST, path: "/apis/apps/v1/namespaces/${ns}/statefulsets", body: {metadata: {name: zzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzz}, spec: {serviceName: s, replicas: 1, selector: {matchLabels: {a: f}}, template: {metadata: {labels: {a: f}}, spec: {containers: [{name: x, image: "none:1"}]}}}}, show: [/spec/replicas]}
 - {name: its event, controllers: only, method: GET, path: "/api/v1/namespaces/${ns}/events?fieldSelector=involvedObject.name=zzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzzz,reason=FailedCreate", until: /items/0/message, show: [/items/0/type, /items/0/message]}
 - {name: set whose pods a webhook denies, controllers: too, method: POST, path: "/apis/apps/v1/namespaces/${ns}/statefulsets", body: {metadata: {name: denied}, spec: {serviceName: s, replicas: 1, selector: {matchLabels: {hook: deny}}, template: {metadata: {labels: {hook: deny}}, spec: {containers: [{name: x, image: "none:1"}]}}}}, show: [/spec/replicas]}
