@@ -25,7 +25,7 @@ final class Availability {
     private final List<Window> windows = new ArrayList<>();
     private final List<Window> overlaps = new ArrayList<>();
     private final Map<String, Counts> byLevel = new TreeMap<>();
-    /** By the first columns of a row, then by fault. */
+    /** Failure counts, keyed by the first columns of the table row and then by fault. */
     private final Map<String, Map<String, Long>> failures = new TreeMap<>();
 
     private record Window(String fault, long fromNanos, long toNanos) {

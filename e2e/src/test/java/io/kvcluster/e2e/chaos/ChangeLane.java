@@ -14,16 +14,16 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Asks for one change after the other, round and round, while nodes break and the operator dies: three members become six and three
- * again, copies and quorums change while there are six, pods restart in order, templates are mixed, a disk is lost. Changes of the ring
- * overlap with broken nodes on purpose; steps that take pods away do not ({@link ChaosState}).
+ * Applies changes in a cycle while the other lanes inject faults: scaling from three members to six and back, other
+ * replication factors and quorums, single-leader mode, rolling restarts, mixed templates and a lost disk. Ring changes
+ * deliberately overlap with node faults. Restarts and lost disks do not (see {@link ChaosState}).
  */
 final class ChangeLane implements Runnable {
     static final Shape HOME = Shape.of(3, 3);
     private static final Shape SIX = Shape.of(6, 3);
     private static final Shape FOUR_COPIES = Shape.of(6, 4);
     private static final Shape OTHER_QUORUMS = new Shape(6, 4, 2, 3);
-    /** A follower answers alone. */
+    /** Single-leader mode, with read quorum 1 and write quorum 2. */
     private static final Shape LED = new Shape(3, 3, 1, 2);
 
     private static final Duration LIMIT = Duration.ofMinutes(8 * Settings.slowness());
@@ -86,7 +86,7 @@ final class ChangeLane implements Runnable {
         ChaosState.letPass(BETWEEN);
     }
 
-    /** In an extended run only the missing kinds are made, and the steps that they need. */
+    /** Runs a step. An extended run skips restarts, mode changes and lost disks that have already run often enough. */
     private void step(FaultKind kind, Runnable step) {
         boolean enough = state.isExtended() && !CHANGES_OF_MEMBERS.contains(kind) && state.isOften(kind);
         if (kinds.contains(kind) && !enough && !state.isOver()) {
@@ -144,7 +144,7 @@ final class ChangeLane implements Runnable {
         }
     }
 
-    /** Sets the cluster back to its first shape after all faults, since a run may end in the middle of any change. */
+    /** Restores the initial shape, because a run can end at any step of the cycle. Returns false on timeout. */
     boolean goHome() {
         if (!shape.equals(HOME)) {
             cluster.patchSpec(
@@ -153,7 +153,7 @@ final class ChangeLane implements Runnable {
         return state.await("back at three members", LIMIT, () -> state.health.is(HOME)) && state.awaitWhole("the end");
     }
 
-    /** Whether there are that many pods, all ready. */
+    /** Returns true if there are exactly {@code count} pods and all are ready. */
     static boolean areReady(List<Pod> pods, int count) {
         return pods.size() == count && pods.stream().allMatch(Cluster::isReady);
     }

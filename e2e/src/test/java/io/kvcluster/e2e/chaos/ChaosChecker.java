@@ -33,16 +33,16 @@ final class ChaosChecker {
     private static final int EXAMPLES = 5;
 
     private final double leastRate;
-    // Each proves itself on the known-bad histories, or throws.
+    // Each checker first tests itself on known-bad histories, and throws if it accepts one.
     private final HistoryChecker registers = HistoryChecker.linearizable();
     private final HistoryChecker weaker = new HistoryChecker(new NoInventedValues());
 
-    /** @param leastRate acknowledged operations a second outside faults */
+    /** @param leastRate the minimum of acknowledged operations per second while no node is faulty */
     ChaosChecker(double leastRate) {
         this.leastRate = leastRate;
     }
 
-    /** Empty: all is well. */
+    /** Returns all violations, or an empty list if the run passed. */
     List<Violation> problems(ChaosRun run) {
         List<Violation> problems = new ArrayList<>();
         for (Population population : run.populations()) {
@@ -62,7 +62,7 @@ final class ChaosChecker {
         return problems;
     }
 
-    /** False if the run did not exercise the promise, so that the absence of violations shows nothing. */
+    /** Returns false if the run did not exercise the guarantee, so that the absence of violations proves nothing. */
     static boolean isChecked(ChaosRun run, Guarantee promise) {
         return switch (promise) {
             case FAULTS_OFTEN -> run.length().compareTo(LONG) >= 0;
@@ -87,7 +87,7 @@ final class ChaosChecker {
         return run.drills().stream().anyMatch(result -> result.drill() == drill);
     }
 
-    // --- promises
+    // --- guarantees
 
     private void histories(ChaosRun run, Population population, List<Violation> problems) {
         History whole = withFinalReads(population, run.copies());
@@ -113,7 +113,9 @@ final class ChaosChecker {
         };
     }
 
-    /** Where replicas differ there is no one end; that they do is judged elsewhere. */
+    /**
+     * Appends a read of each key's final value. Skips keys whose replicas differ, which the convergence check reports.
+     */
     private static History withFinalReads(Population population, Map<String, List<Copy>> copies) {
         List<Operation> all = new ArrayList<>(population.history().operations());
         long id = all.stream().mapToLong(Operation::id).max().orElse(0);
@@ -139,7 +141,7 @@ final class ChaosChecker {
         return new History(all);
     }
 
-    /** A write is lost when no replica has it. */
+    /** Reports each key whose newest acknowledged write, or a later one, is on no replica. */
     private static void newest(ChaosRun run, Population population, List<Violation> problems) {
         Map<String, List<Operation>> unknown = unknownWrites(population.history());
         population.newest().forEach((key, write) -> {
@@ -189,7 +191,7 @@ final class ChaosChecker {
         }
     }
 
-    // --- the least that a run must show
+    // --- minimum coverage
 
     private static void faults(ChaosRun run, List<Violation> problems) {
         if (isChecked(run, Guarantee.FAULTS_OFTEN)) {
@@ -200,7 +202,7 @@ final class ChaosChecker {
         }
     }
 
-    /** The kinds that were made too seldom, with their counts. */
+    /** Returns the fault types that were injected fewer than {@link #OFTEN} times, with their counts. */
     static Map<FaultKind, Long> fewerThanOften(ChaosRun run) {
         Map<FaultKind, Long> fewer = new EnumMap<>(FaultKind.class);
         for (FaultKind kind : run.kinds()) {
@@ -213,7 +215,7 @@ final class ChaosChecker {
         return fewer;
     }
 
-    /** Some population of registers has that many clients on so few keys that they meet. */
+    /** Requires one linearizable population with enough clients and keys, in which every put has a unique value. */
     private static void clients(ChaosRun run, List<Violation> problems) {
         boolean enough = run.populations().stream()
                 .filter(Population::isRegister)

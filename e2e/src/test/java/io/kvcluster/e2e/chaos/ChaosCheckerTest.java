@@ -25,7 +25,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A run that kept every promise, and the same run doctored: the judge must see each doctoring, and nothing else. */
+/**
+ * Builds a run that meets every guarantee, then tampers with it. The checker must report exactly the resulting
+ * violations.
+ */
 class ChaosCheckerTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int SECONDS = 120;
@@ -67,7 +70,7 @@ class ChaosCheckerTest {
         }
     }
 
-    /** Each five seconds after the one before. */
+    /** Adds a two-second fault that starts five seconds after the previous one. */
     private void make(FaultKind kind) {
         long from = (5 + 5L * (faults.size() % FaultKind.values().length)) * SECOND;
         faults.add(new InjectedFault(
@@ -116,7 +119,7 @@ class ChaosCheckerTest {
         assertThat(problems()).extracting(Violation::promise).containsOnly(promises);
     }
 
-    /** A key whose last acknowledged write is a put, or a delete. */
+    /** Returns a key whose last acknowledged write is a delete if {@code deleted} is set, and a put otherwise. */
     private static String keyThatEnds(Map<String, Acknowledged> newest, boolean deleted) {
         return newest.entrySet().stream()
                 .filter(entry -> entry.getValue().isDelete() == deleted)

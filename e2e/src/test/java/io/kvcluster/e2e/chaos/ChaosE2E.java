@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code make chaos}. The package tells the steps. */
+/** The test behind {@code make chaos}. The package documentation lists its steps. */
 @Scenario
 @Tag("chaos")
 @Tag(Ability.NEEDS_KILL_9)
@@ -42,10 +42,10 @@ final class ChaosE2E {
     private static final long SEED = Settings.number("chaos.seed", 1);
     private static final double LEAST_RATE = 300.0 / Settings.slowness();
     private static final int LANES = 3;
-    /** Names of kinds that are not made. */
+    /** Names of the fault types to exclude. */
     private static final List<String> WITHOUT =
             List.of(Settings.text("chaos.without").orElse("").split(","));
-    /** The time that replicas have to become equal after the last operation. */
+    /** The time limit for replicas to converge after the last operation. */
     private static final Duration CONVERGENCE =
             Duration.ofSeconds(Settings.number("chaos.convergence", 120 * Settings.slowness()));
 
@@ -57,7 +57,7 @@ final class ChaosE2E {
 
     @Test
     void thePromisesHoldWhileNodesBreakTheOperatorDiesAndTheRingChanges() throws Exception {
-        ChaosChecker judge = new ChaosChecker(LEAST_RATE); // proves itself first, or throws
+        ChaosChecker judge = new ChaosChecker(LEAST_RATE); // throws if its self-test fails
         List<FaultKind> kinds = FaultKind.of(target.abilities()).stream()
                 .filter(kind -> !WITHOUT.contains(kind.name()))
                 .toList();
@@ -133,7 +133,7 @@ final class ChaosE2E {
         return ledger;
     }
 
-    /** A new cluster: one of an earlier run holds values that no client of this run put. */
+    /** Recreates the cluster, because one left by an earlier run holds values that no client of this run wrote. */
     private Cluster fresh() {
         Cluster cluster = new Cluster(target, NAME);
         if (cluster.find().isPresent()) {
@@ -144,7 +144,11 @@ final class ChaosE2E {
         return cluster;
     }
 
-    /** Returns when all lanes have ended. @throws Exception when a lane failed: the harness itself is broken then */
+    /**
+     * Runs the lanes concurrently and waits for all of them.
+     *
+     * @throws Exception if a lane threw, which indicates a bug in the harness
+     */
     private static void breakEverything(ChaosState state, List<Runnable> lanes) throws Exception {
         try (ExecutorService threads = Executors.newFixedThreadPool(LANES)) {
             List<Future<?>> running = new ArrayList<>();
@@ -152,7 +156,7 @@ final class ChaosE2E {
                 try {
                     lane.run();
                 } finally {
-                    state.end(); // the others too, when this one broke
+                    state.end(); // stops the other lanes if this one threw
                 }
             })));
             for (Future<?> lane : running) {
@@ -167,7 +171,7 @@ final class ChaosE2E {
                 && cluster.blockers().isEmpty();
     }
 
-    /** Names by store. */
+    /** Returns the member names by store ID. */
     private static Map<String, String> stores(ClusterHealth health) {
         Map<String, String> stores = new LinkedHashMap<>();
         for (Member member : health.ring().orElseThrow().members()) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The one page of all targets: each run writes its own section, and leaves those of other targets as they are. */
+/** The results page that all targets share. A run replaces only the section of its own target. */
 final class ChaosPage {
     private static final String INTRODUCTION = """
             # Chaos on real processes
@@ -76,7 +76,7 @@ final class ChaosPage {
         this.file = folder.resolve("chaos.md");
     }
 
-    /** @return the page */
+    /** Adds or replaces the target's section, and returns the path of the page. */
     Path write(String target, String section) throws IOException {
         String begin = "<!-- " + target + " -->\n";
         String end = "<!-- end of " + target + " -->\n";

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The run as a section of a page with tables and a plot, and as the last lines of its output. */
+/** Formats a run as a section of the results page and as a console summary. */
 final class ChaosReport {
     private static final int MILLION = 1_000_000;
     private static final int PROBLEMS_SHOWN = 10;
@@ -36,7 +36,7 @@ final class ChaosReport {
         this.command = command;
     }
 
-    /** A section of chaos.md and chaos-TARGET.svg in this folder. @return the page */
+    /** Writes the target's section of chaos.md and chaos-TARGET.svg into the folder. Returns the path of the page. */
     Path write(Path folder) throws IOException {
         Files.createDirectories(folder);
         String plot = "chaos-" + target + ".svg";
@@ -192,7 +192,11 @@ final class ChaosReport {
                         p99[p99.length - 1]);
     }
 
-    /** @param always a kind without a value never reached that state */
+    /**
+     * Formats the median and the maximum.
+     *
+     * @param always whether every fault should have a value; missing values are then counted as "never"
+     */
     private static String pair(
             List<FaultFigures> of, Function<FaultFigures, Optional<Duration>> value, boolean always) {
         long never =
@@ -237,7 +241,7 @@ final class ChaosReport {
                 .count();
     }
 
-    /** The verdict in a few lines, with the places of page and histories. */
+    /** Returns the verdict in a few lines, with the paths of the page and the histories. */
     String summary(Path page, Path histories) {
         StringBuilder words = new StringBuilder();
         words.append(String.format(

@@ -10,13 +10,13 @@ import java.util.Optional;
 /**
  * The results of a run, after faults and clients have stopped.
  *
- * @param length of faults
- * @param kinds of fault that the target can make
+ * @param length the duration of the fault phase
+ * @param kinds the fault types that were enabled
  * @param copies the final state of every key on each replica
- * @param equalAfter from the end of all faults and operations until the replicas were equal, or the limit
- * @param digests how whole partitions compared after that
- * @param flaws of the ring and its members in the end
- * @param stuck steps that did not end in time
+ * @param equalAfter the time from the last operation until the replicas converged, or the time limit if they did not
+ * @param digests the comparison of whole partitions after convergence
+ * @param flaws the differences between the final cluster and its desired shape
+ * @param stuck the steps that timed out
  * @param recovery the recovery check after the main run; empty if it did not run
  * @param drills the recovery drills that ran
  */

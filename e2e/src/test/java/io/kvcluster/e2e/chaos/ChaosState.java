@@ -20,13 +20,13 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * The state that the lanes share. A lane that takes more than one of the locks takes them in the order of their declaration.
+ * The state that the lanes share. A lane that needs several locks acquires them in declaration order.
  *
- * <p>A store of three copies promises to bear one broken replica of a partition, not two. So a lane that breaks or restarts a node
- * holds {@link #nodes}, from before the fault until all nodes are whole again.
+ * <p>Replication factor 3 tolerates only one faulty replica per partition. A lane that breaks or restarts a node
+ * therefore holds {@link #nodes} from before the fault until all nodes have recovered.
  */
 final class ChaosState {
-    /** Pause between two checks, which cost two requests to each of six nodes. */
+    /** The polling interval. Each poll sends two requests to each of up to six nodes. */
     private static final Duration LOOK = Duration.ofMillis(200);
 
     final Target target;
@@ -39,7 +39,7 @@ final class ChaosState {
 
     private final ReentrantLock operator = new ReentrantLock(true);
     private final ReentrantLock nodes = new ReentrantLock(true);
-    /** The read lock keeps the API server there for a moment, the write lock takes it away. */
+    /** A lane holds the read lock while it needs the API server, and the write lock while it stops the API server. */
     private final ReentrantReadWriteLock api = new ReentrantReadWriteLock(true);
 
     private final List<Made> made = new CopyOnWriteArrayList<>();
@@ -65,7 +65,10 @@ final class ChaosState {
         this.length = length;
     }
 
-    /** Also when something did not come back: more faults would show no more. */
+    /**
+     * Returns true when the run should stop. A failed recovery stops it early, because further faults would prove
+     * nothing.
+     */
     boolean isOver() {
         if (ended || !problems.isEmpty()) {
             return true;
@@ -74,7 +77,10 @@ final class ChaosState {
                 && (!isExtended() || kinds.stream().allMatch(this::isOften));
     }
 
-    /** A long run that made some kind too seldom goes on for a while, at most half as long again, for those kinds. */
+    /**
+     * Returns true during the extension of a long run, which adds up to 50% of its length to inject underrepresented
+     * fault types.
+     */
     boolean isExtended() {
         Duration elapsed = elapsed();
         return length.compareTo(ChaosChecker.LONG) >= 0
@@ -94,7 +100,7 @@ final class ChaosState {
         ended = true;
     }
 
-    /** How long a fault lasts, and the quiet between two, are part of the experiment, not a wait for something. */
+    /** Sleeps. Use it only for the duration of a fault or the gap between faults, never to wait for a condition. */
     static void letPass(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         Awaitility.await("time passes")
@@ -111,7 +117,7 @@ final class ChaosState {
         holding(operator, work);
     }
 
-    /** Does work that needs the API server. */
+    /** Runs the work while no lane can stop the API server. */
     void withApi(Runnable work) {
         holding(api.readLock(), work);
     }
@@ -129,7 +135,7 @@ final class ChaosState {
         }
     }
 
-    /** Pods that a change takes away: their nodes get only faults that end by themselves. */
+    /** Sets the pods that a scale-down removes. They receive only faults that need no undo step. */
     void leaving(Set<String> pods) {
         leaving = Set.copyOf(pods);
     }
@@ -138,7 +144,7 @@ final class ChaosState {
         return leaving.contains(pod);
     }
 
-    /** False while a zone may hold two copies of a partition: then no zone may be cut off. */
+    /** Set to false while a zone may hold two replicas of a partition. No zone may be isolated during that time. */
     void oneCopyAZone(boolean so) {
         oneCopyAZone = so;
     }
@@ -147,12 +153,12 @@ final class ChaosState {
         return oneCopyAZone;
     }
 
-    /** Until every member serves and sees every other. @return false when that is not so in time; it is a problem then */
+    /** Waits until every member serves and sees every other. On timeout, records a violation and returns false. */
     boolean awaitWhole(String after) {
         return await("every member serves and sees every other after " + after, target.patience(), health::isWhole);
     }
 
-    /** @return false when it is not so in time; it is a problem then */
+    /** Waits for the condition. On timeout, records a violation and returns false. */
     boolean await(String what, Duration limit, BooleanSupplier condition) {
         try {
             Awaitility.await(what)
@@ -167,7 +173,7 @@ final class ChaosState {
         }
     }
 
-    /** It may be away, and a node too. */
+    /** Returns true for the errors that are expected while the API server or a node is down. */
     private static boolean isOfTheApi(Throwable failure) {
         return failure instanceof KubernetesClientException || failure instanceof UncheckedIOException;
     }
@@ -198,7 +204,7 @@ final class ChaosState {
         made.add(new Made(injected.kind(), () -> injected));
     }
 
-    /** The same for a fault whose recovery is known later. */
+    /** Records a fault whose recovery times are not known yet. */
     void made(FaultKind kind, Supplier<InjectedFault> injected) {
         made.add(new Made(kind, injected));
     }

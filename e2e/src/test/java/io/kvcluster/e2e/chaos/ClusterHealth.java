@@ -31,10 +31,11 @@ final class ClusterHealth {
     /**
      * The desired shape of a ring.
      *
-     * @param read,write quorums of level eventual
+     * @param read the read quorum of level eventual
+     * @param write the write quorum of level eventual
      */
     record Shape(int members, int copies, int read, int write) {
-        /** With the quorums of a spec that names none. */
+        /** Returns a shape with the default majority quorums. */
         static Shape of(int members, int copies) {
             return new Shape(members, copies, copies / 2 + 1, copies / 2 + 1);
         }
@@ -48,7 +49,7 @@ final class ClusterHealth {
                 .flatMap(check -> check instanceof RingCheck.Valid(Ring ring) ? Optional.of(ring) : Optional.empty());
     }
 
-    /** Every member of the ring serves and sees every other. */
+    /** Returns true if every member of the ring serves and sees every other. */
     boolean isWhole() {
         return ring().filter(ring -> lacking(ring).isEmpty()).isPresent();
     }
@@ -98,7 +99,10 @@ final class ClusterHealth {
         }
     }
 
-    /** Of its pods one may be broken at the moment. */
+    /**
+     * Returns true if the ring and the pod count match the shape. Ignores readiness, because a node fault may be in
+     * progress.
+     */
     boolean is(Shape shape) {
         return ring().filter(ring -> flaws(ring, shape).isEmpty()).isPresent()
                 && cluster.pods().size() == shape.members();
@@ -108,7 +112,7 @@ final class ClusterHealth {
         return cluster.pods().size() == count && cluster.pods().stream().allMatch(Cluster::isReady);
     }
 
-    /** The differences from the shape; empty for none. */
+    /** Returns the differences between the cluster and the shape. */
     List<String> flaws(Shape shape) {
         Optional<Ring> ring = ring();
         if (ring.isEmpty()) {
@@ -149,7 +153,7 @@ final class ClusterHealth {
         return flaws;
     }
 
-    /** Each node reports exactly the partitions that the ring gives it. */
+    /** Checks that each node reports as many partitions as the ring assigns to it. */
     private void ownership(Ring ring, List<String> flaws) {
         Map<String, Integer> told = new HashMap<>();
         for (NodeClient node : cluster.nodes()) {

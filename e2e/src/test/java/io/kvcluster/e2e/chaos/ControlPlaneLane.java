@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Kills the operator every minute and takes the API server away now and then, independently of the other lanes. */
+/** Kills the operator every minute and periodically stops the API server, independently of the other lanes. */
 final class ControlPlaneLane implements Runnable {
     private static final Duration KILL_FIRST = Duration.ofSeconds(15);
     private static final Duration KILL_EVERY = Duration.ofSeconds(60);

@@ -39,7 +39,7 @@ final class DrillFaults {
     private final KvClient client;
     private final Random random;
     private final Ledger ledger = new Ledger();
-    /** Of the current drill. */
+    /** The violations of the current drill. */
     private final List<Violation> violations = new ArrayList<>();
 
     private int batches;

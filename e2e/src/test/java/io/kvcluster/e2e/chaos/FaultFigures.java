@@ -12,18 +12,19 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The cost of one fault, counted until five seconds after it, or until the next node is broken. Failures near a broken node count
- * for that fault, and not for a change that is under way.
+ * The impact of one fault, measured until five seconds after it or until the next node fault. Failures near a node
+ * fault are attributed to that fault, not to a concurrent change.
  *
- * @param failed operations of all clients that were neither acknowledged nor answered; {@code unknown} of them with unknown outcome
- * @param firstSuccess from the beginning of the fault to the first success that began after it, of a key for which the broken node was asked
- *     first; empty: none
- * @param p99Millis of the operations acknowledged meanwhile
+ * @param failed the failed operations of all clients
+ * @param unknown the failed operations whose outcome is unknown
+ * @param firstSuccess the time from the start of the fault until a later request first succeeded on a key whose primary
+ *     is the faulty node; empty if none did
+ * @param p99Millis the p99 latency of the operations acknowledged in the measured period
  */
 record FaultFigures(
         InjectedFault injected, long failed, long unknown, Optional<Duration> firstSuccess, double p99Millis) {
 
-    /** Of all faults of a run, in their order. */
+    /** Returns the figures of every fault of the run, in order. */
     static List<FaultFigures> of(ChaosRun run) {
         List<Operation> operations = new ArrayList<>();
         run.populations()
@@ -98,7 +99,7 @@ record FaultFigures(
         return injected.recovery().equal();
     }
 
-    /** Of several, in seconds. @return empty when none has it */
+    /** Returns the median and the maximum in seconds, or empty if no fault has the value. */
     static Optional<double[]> medianAndMax(
             List<FaultFigures> figures, Function<FaultFigures, Optional<Duration>> value) {
         double[] sorted = figures.stream()

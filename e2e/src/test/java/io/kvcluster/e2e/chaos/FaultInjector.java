@@ -22,11 +22,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Chooses faults of nodes by a seed, every kind once before any comes again, and makes them. It ends every fault that it made, after errors too. */
+/**
+ * Chooses node faults from a seed and injects them. Every possible type is used once before any repeats. Each fault is
+ * undone, even after an exception.
+ */
 final class FaultInjector {
-    /** Shorter than the timeout after which peers give a link up: held messages arrive late. */
+    /** Shorter than the peer connection timeout, so the held messages arrive late. */
     private static final Duration SHORT = Duration.ofSeconds(3);
-    /** Longer than that: links break. */
+    /** Longer than the peer connection timeout, so connections break. */
     private static final Duration LONG = Duration.ofSeconds(6);
 
     private static final Duration USUAL = Duration.ofSeconds(4);
@@ -50,7 +53,7 @@ final class FaultInjector {
     /**
      * The target of a fault.
      *
-     * @param pods that it hits: the one that was chosen first, then others of its zone or machine
+     * @param pods the affected pods: the chosen one first, then the others in its zone or on its machine
      */
     record Victim(String name, List<String> pods) {
         Victim {
@@ -58,7 +61,7 @@ final class FaultInjector {
         }
     }
 
-    /** The next kind that has a possible victim now; a kind without one is made as soon as it has. */
+    /** Returns the next fault type that has an eligible victim. A type without one stays queued. */
     FaultKind nextKind(Ring ring) {
         Optional<FaultKind> possible = lastPossible(ring);
         if (possible.isEmpty()) {
@@ -83,7 +86,10 @@ final class FaultInjector {
         return victims.get(random.nextInt(victims.size()));
     }
 
-    /** A fault may break at most one replica of each partition, old or new; leaving nodes get only faults that end by themselves. */
+    /**
+     * Returns the eligible victims. A fault may affect at most one source and one target replica of each partition.
+     * Leaving nodes receive only faults that need no undo step.
+     */
     private List<Victim> victims(FaultKind kind, Ring ring) {
         List<Victim> all = kind == FaultKind.ZONE_CUT ? zones(ring) : pods(kind, ring);
         boolean needsMending = kind != FaultKind.KILL_9 && kind != FaultKind.POD_DELETE;
@@ -94,7 +100,7 @@ final class FaultInjector {
                 .toList();
     }
 
-    /** Those of more than one member: another one is but a partition. */
+    /** Returns the zones with more than one member. Isolating any other zone is the same as a partition of one node. */
     private static List<Victim> zones(Ring ring) {
         Map<String, List<String>> zones = present(ring)
                 .filter(member -> !member.getZone().isEmpty())
@@ -140,7 +146,7 @@ final class FaultInjector {
                 .count();
     }
 
-    /** Empty: there was nothing to break, the pod was just gone. */
+    /** Injects and undoes the fault. Returns empty if the pod or its process was already gone. */
     Optional<FaultInterval> make(FaultKind kind, Victim victim) {
         AtomicBoolean made = new AtomicBoolean(true);
         FaultInterval fault =
@@ -203,7 +209,7 @@ final class FaultInjector {
                 () -> cut.forEach(target::heal));
     }
 
-    /** As {@code kubectl delete pod}: in order, and it comes back with its disk. */
+    /** Deletes the pod gracefully, like {@code kubectl delete pod}. It restarts with its volume. */
     private boolean delete(String pod) {
         List<Pod> found = new ArrayList<>();
         state.withApi(() -> state.cluster.pod(pod).ifPresent(found::add));
@@ -221,7 +227,7 @@ final class FaultInjector {
                         .isEmpty());
     }
 
-    /** Ahead, behind, anywhere; and back, which is a jump too. */
+    /** Shifts the clock by several random offsets in either direction. Restoring it is one more jump. */
     private void jump(String pod) {
         try {
             for (int i = 0; i < JUMPS; i++) {

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** The kinds of faults, and of changes that users make. Kinds of one lane follow each other, those of different lanes overlap. */
+/** The types of faults and spec changes. Types of one lane run sequentially; types of different lanes overlap. */
 enum FaultKind {
     KILL_9("kill -9", Lane.NODES, Set.of(Ability.KILL_9)),
     PAUSE("pause", Lane.NODES, Set.of(Ability.PAUSE)),
@@ -29,13 +29,13 @@ enum FaultKind {
     MIXED_VERSIONS("mixed templates", Lane.CHANGES, Set.of(Ability.STOP_OPERATOR)),
     LOST_DISK("lost disk", Lane.CHANGES, Set.of());
 
-    /** The lane that makes a kind. */
+    /** The lane that injects a fault type. */
     enum Lane {
-        /** One node is broken, and nothing that makes a second one of the same partition go away. */
+        /** Node faults, which affect at most one replica of each partition. */
         NODES,
-        /** Never a node. */
+        /** Faults of the operator and the API server. */
         CONTROL_PLANE,
-        /** Changes by users, which the operator carries out; a lost disk too, since that ends with a change of the ring. */
+        /** Spec changes that the operator applies, and lost disks, which also lead to a ring change. */
         CHANGES
     }
 
@@ -58,19 +58,19 @@ enum FaultKind {
     }
 
     /**
-     * Whether it breaks calls in flight, so that their outcome may be unknown. An orderly step, on a pod, the control plane or the ring,
-     * excuses no failure.
+     * Returns true if the fault interrupts requests in flight, so that their outcome may be unknown. Graceful pod
+     * deletion, control plane faults and changes excuse no failure.
      */
     boolean isAbrupt() {
         return lane == Lane.NODES && this != POD_DELETE;
     }
 
-    /** Whether a replica is broken or stopped while it lasts. */
+    /** Returns true if a replica is faulty or stopped during the fault. */
     boolean takesReplicaAway() {
         return lane == Lane.NODES || this == LOST_DISK || this == ROLLING_RESTART;
     }
 
-    /** It breaks the machine under a pod, where a target has more than one of those. */
+    /** Returns true if the fault affects the pod's machine, and therefore the other pods on it. */
     boolean hitsMachine() {
         return switch (this) {
             case PARTITION, ONE_WAY_PARTITION, SLOW_LINK, FULL_DISK, CLOCK, NODE_LOSS -> true;
@@ -92,7 +92,7 @@ enum FaultKind {
         };
     }
 
-    /** Those that a target can make. */
+    /** Returns the fault types that a target with these abilities can inject. */
     static List<FaultKind> of(Set<Ability> abilities) {
         return Arrays.stream(values())
                 .filter(kind -> abilities.containsAll(kind.needed))

@@ -6,22 +6,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A fault or a change that was made.
+ * A fault or change that was injected.
  *
- * @param subject a pod, a zone or a description, for people
- * @param keys whose success shows that it does no more harm: hot ones whose first replica is broken. Empty: any hot key
- * @param fault for a change until it is done
- * @param recovery the time after it
+ * @param subject a pod, a zone or a description, for display
+ * @param keys the hot keys whose primary is faulty, on which the first success is measured; empty means all hot keys
+ * @param fault the duration of the fault, or of the change until it completed
+ * @param recovery the recovery times after the fault
  */
 record InjectedFault(FaultKind kind, String subject, Set<String> keys, FaultInterval fault, Recovery recovery) {
-    /** How long after a fault its consequences are excused. */
+    /** The time after a fault in which failures are still attributed to it. */
     static final Duration EXCUSED = Duration.ofSeconds(5);
 
     /**
-     * From the end of the fault on.
+     * Recovery times, measured from the end of the fault.
      *
-     * @param whole until every member served and saw every other, or the operator worked again; empty for a change
-     * @param equal until every replica had what was acknowledged meanwhile; empty when it was not measured, or not reached before the end
+     * @param whole until every member served and saw every other, or until the operator worked again; empty for a ring
+     *     change or mixed templates
+     * @param equal until every replica had all writes acknowledged during the fault; empty if not measured or not
+     *     reached
      */
     record Recovery(Optional<Duration> whole, Optional<Duration> equal) {
         static final Recovery NONE = new Recovery(Optional.empty(), Optional.empty());
@@ -31,12 +33,12 @@ record InjectedFault(FaultKind kind, String subject, Set<String> keys, FaultInte
         keys = Set.copyOf(keys);
     }
 
-    /** Calls may be broken by it. */
+    /** Returns true if this fault explains a request that failed at this time. */
     boolean excuses(long nanos) {
         return kind.isAbrupt() && isNear(nanos);
     }
 
-    /** During it, or soon after it. */
+    /** Returns true during the fault and for {@link #EXCUSED} after it. */
     boolean isNear(long nanos) {
         return nanos >= fault.fromNanos() && nanos <= fault.toNanos() + EXCUSED.toNanos();
     }

@@ -23,7 +23,7 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /** Applies one operation to many keys, and retries each failure until a deadline that all operations of the sweep share. */
 final class KeySweep {
-    /** From the weakest to the strongest, so that a key is used at every other level before a Raft group takes it over. */
+    /** From the weakest to the strongest, so that a key is used at every other level before key promotion. */
     static final List<Level> LEVELS =
             List.of(Level.LOCAL, Level.ONE, Level.EVENTUAL, Level.QUORUM, Level.ALL, Level.STRONG);
 
@@ -82,7 +82,7 @@ final class KeySweep {
                 key -> client.deleteAsync(bytes(key), options(level)).thenApply(outcome -> attempt(key, outcome)));
     }
 
-    /** Waits until the check returns an empty string. Any other string describes what is still missing. */
+    /** Waits until the check returns an empty string. Any other string describes the unmet condition. */
     void await(Supplier<String> check) {
         String[] missing = {"no check completed"};
         try {

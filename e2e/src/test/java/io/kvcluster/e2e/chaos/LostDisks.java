@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A pod and its claim are deleted, and the volume with them: the pod comes back with an empty store, that takes the lost one's place and
- * gets its copies from the others. By itself the operator gives up one store an hour; for the rest a human says that the data is gone
- * for good, and here the run is that human.
+ * Deletes a pod and its PVC. The pod restarts with an empty store, which replaces the lost one and is filled from the
+ * other replicas. The operator automatically replaces only one store per hour, so this class confirms further
+ * replacements as an administrator would.
  */
 final class LostDisks {
     private final ChaosState state;

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Breaks one node after the other, with a moment of quiet after each, until the run is over. */
+/** Injects one node fault at a time, with a short pause after each, until the run is over. */
 final class NodeLane implements Runnable {
     private static final Duration QUIET = Duration.ofSeconds(2);
-    /** A fault without a duration is observed this long, for its effect on writes. */
+    /** The minimum time for which probes are written, so that an instantaneous fault is measured too. */
     private static final Duration LEAST = Duration.ofSeconds(3);
 
     private final ChaosState state;
@@ -83,7 +83,7 @@ final class NodeLane implements Runnable {
                         new InjectedFault.Recovery(Optional.of(whole), trace.timeToEqual())));
     }
 
-    /** Of the hot keys those for which clients ask these pods first. */
+    /** Returns the hot keys whose primary is one of these pods. */
     private static Set<String> hotKeysOf(Ring ring, List<String> pods) {
         Set<String> keys = new HashSet<>();
         for (String key : Populations.hotKeys()) {

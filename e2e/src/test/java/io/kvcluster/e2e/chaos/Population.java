@@ -6,10 +6,10 @@ import io.kvcluster.history.History;
 import java.util.Map;
 
 /**
- * Keys with the same kind of use, and the history of their clients.
+ * A set of keys with a common workload, and the history of its clients.
  *
- * @param levels names every level that its clients use
- * @param newest by key, of the acknowledged writes the one with the greatest version
+ * @param levels the names of all levels that the clients use
+ * @param newest for each key, the acknowledged write with the highest version
  */
 record Population(String name, Level level, String levels, History history, Map<String, Acknowledged> newest) {
     Population(String name, Level level, History history, Map<String, Acknowledged> newest) {

@@ -29,8 +29,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * During each fault a client puts keys that are never touched again, at quorum. Afterwards each replica is asked at level local until
- * it has them all: that is when the fault has left no trace, although the other clients go on.
+ * Measures convergence after each fault while the other clients keep running. During the fault, it writes new keys once
+ * each at quorum. Afterwards it reads them at level local until every replica has them all.
  */
 final class Probes implements AutoCloseable {
     private static final long PUT_EVERY_MILLIS = 50;
@@ -49,10 +49,10 @@ final class Probes implements AutoCloseable {
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(2);
     private volatile boolean faulty;
 
-    /** The keys of one fault. */
+    /** The probe keys written during one fault. */
     static final class Trace {
         private final List<String> acknowledged = new CopyOnWriteArrayList<>();
-        /** Of these, from the first on, every replica had them when it was asked. */
+        /** The number of leading acknowledged keys that have been found on every replica. */
         private int everywhere;
 
         private volatile long endNanos;
@@ -62,7 +62,10 @@ final class Probes implements AutoCloseable {
             return endNanos != 0 && everywhereNanos == 0;
         }
 
-        /** From the end of the fault until every replica had everything that was acknowledged during it; empty: not before the last check. */
+        /**
+         * Returns the time from the end of the fault until every replica had all its probe keys, or empty if that has
+         * not happened.
+         */
         Optional<Duration> timeToEqual() {
             return everywhereNanos == 0
                     ? Optional.empty()
@@ -77,7 +80,7 @@ final class Probes implements AutoCloseable {
         threads.scheduleWithFixedDelay(this::look, 0, LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Of the fault that begins now. */
+    /** Starts writing probe keys for a new fault. */
     Trace begin() {
         Trace trace = new Trace();
         traces.add(trace);
@@ -116,7 +119,7 @@ final class Probes implements AutoCloseable {
         client.ring().ifPresent(ring -> traces.stream().filter(Trace::isOpen).forEach(trace -> look(trace, ring)));
     }
 
-    /** Reads from the replicas of the present ring, which may have changed. */
+    /** Checks the next keys on the replicas of the current ring, which may have changed since the writes. */
     private void look(Trace trace, Ring ring) {
         int end = Math.min(trace.acknowledged.size(), trace.everywhere + READS_A_LOOK);
         List<CompletableFuture<Boolean>> answers = trace.acknowledged.subList(trace.everywhere, end).stream()
@@ -143,7 +146,7 @@ final class Probes implements AutoCloseable {
         return all;
     }
 
-    /** Ends the puts. */
+    /** Stops the probes and returns their history. */
     Population stop() {
         faulty = false;
         close();

@@ -22,12 +22,12 @@ final class ProgressLine implements AutoCloseable {
         timer.scheduleAtFixedRate(this::line, EVERY_SECONDS, EVERY_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** The present fault; empty for none. */
+    /** Sets the current fault, or an empty string for none. */
     void now(String fault) {
         now = fault;
     }
 
-    /** The present change; empty for none. */
+    /** Sets the current change, or an empty string for none. */
     void change(String what) {
         change = what;
     }

@@ -34,7 +34,7 @@ final class RecoveryCheck {
     private int lostWrites;
 
     /**
-     * @param took from the start of the check until its last operation succeeded, or until it gave up
+     * @param took the time from the start of the check until its last operation succeeded or it timed out
      * @param forced whether the check forced a recovery
      * @param lostWrites acknowledged writes that were lost, and that the fault was allowed to destroy
      */

@@ -33,9 +33,9 @@ final class ReplicaReader {
     /**
      * The state of a key on one replica.
      *
-     * @param value empty: nothing, or a tombstone
-     * @param version 0 with nothing
-     * @param problem empty when it answered
+     * @param value empty if the key is absent or deleted
+     * @param version 0 if the key is absent or deleted
+     * @param problem the error, or empty if the replica responded
      */
     record Copy(String replica, String value, long version, String problem) {
         boolean isAbsent() {
@@ -44,8 +44,9 @@ final class ReplicaReader {
     }
 
     /**
-     * @param copies of every key, one for each replica
-     * @param equalAfter from the first look until all replicas were equal; the limit when they never were
+     * @param copies for every key, its state on each replica
+     * @param equalAfter the time from the first read until all replicas were equal, or the time limit if they never
+     *     were
      */
     record Settled(Map<String, List<Copy>> copies, Duration equalAfter) {
         List<String> differing() {
@@ -65,7 +66,11 @@ final class ReplicaReader {
                 && copies.getFirst().problem().isEmpty();
     }
 
-    /** Returns when all are equal, or at the limit. Nothing is written meanwhile. @param progress gets the number of differing keys when it changes */
+    /**
+     * Waits until all replicas are equal or the limit expires. All writes must have stopped.
+     *
+     * @param progress receives the number of differing keys whenever it changes
+     */
     Settled awaitEqual(List<String> keys, Duration limit, Consumer<String> progress) {
         long begin = System.nanoTime();
         Map<String, List<Copy>> copies = new LinkedHashMap<>(read(keys));

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** New pod templates: rolled out as the operator does, and stopped half-way so that pods of both work together while nodes break. */
+/**
+ * Changes the pod template. The rollout either completes normally or is held halfway, so that pods of both templates
+ * run together during node faults.
+ */
 final class Restarts {
     private static final String ANNOTATION = "example.com/round";
     private static final Duration MIXED = Duration.ofSeconds(10);
@@ -51,9 +54,9 @@ final class Restarts {
     }
 
     /**
-     * The operator is stopped when the first pod has the new template, and comes back after a while of faults. A pod that is deleted
-     * meanwhile comes back from the new one too. Where the target names another image, the new template has that; the program in it is
-     * the same.
+     * Stops the operator as soon as one pod has the new template, and restarts it after a period of node faults. A pod
+     * deleted during that period also gets the new template. If the target has a second image, the templates alternate
+     * between the two.
      */
     void mixed(Shape shape) {
         state.whileNobodyTouchesTheOperator(() -> {
@@ -81,7 +84,7 @@ final class Restarts {
         });
     }
 
-    /** Leaves the operator stopped. @return how many pods have the new template then; 0 when something is wrong */
+    /** Starts a rollout and leaves the operator stopped. Returns the number of updated pods, or 0 after a timeout. */
     private long rollOutToTheFirst(Shape shape) {
         if (!state.awaitWhole("the fault preceding mixed templates")) {
             return 0;

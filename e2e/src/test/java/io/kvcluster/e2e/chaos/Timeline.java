@@ -14,7 +14,7 @@ final class Timeline {
     private final List<Second> seconds;
     private final List<InjectedFault> faults;
 
-    /** @param p99Millis of the operations that were acknowledged in it; 0 when there were none */
+    /** @param p99Millis the p99 latency of the operations acknowledged in this second, or 0 if there were none */
     record Second(int acknowledged, int failed, double p99Millis) {}
 
     private Timeline(long originNanos, List<Second> seconds, List<InjectedFault> faults) {
@@ -40,7 +40,7 @@ final class Timeline {
         for (Operation operation : operations) {
             int second = (int) ((operation.completedNanos() - origin) / SECOND);
             if (second >= count) {
-                continue; // the last one is not whole
+                continue; // the last second is incomplete
             }
             if (isAcknowledged(operation)) {
                 latencies.get(second).add(operation.completedNanos() - operation.invokedNanos());
@@ -68,7 +68,7 @@ final class Timeline {
         return seconds;
     }
 
-    /** In seconds from the first operation. */
+    /** Converts a timestamp to seconds since the first operation. */
     double at(long nanos) {
         return (double) (nanos - originNanos) / SECOND;
     }
@@ -86,7 +86,10 @@ final class Timeline {
         return quiet.toArray(Second[]::new);
     }
 
-    /** Acknowledged operations a second, in the seconds that no broken node touches; the ring may change in them. 0 when there is none. */
+    /**
+     * Returns the acknowledged operations per second over the seconds without a node fault, or 0 if there are none.
+     * Ring changes are included.
+     */
     double rateOutsideFaults() {
         return Arrays.stream(quiet()).mapToInt(Second::acknowledged).average().orElse(0);
     }

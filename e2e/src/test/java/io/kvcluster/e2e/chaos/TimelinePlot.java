@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Throughput and latency over time, and below them a row for each kind of fault with a bar for each time. Seconds are taken together
- * where there are more than pixels, so that hours take no more bytes than minutes.
+ * Plots throughput and latency over time, above one row of bars for each fault type. Seconds are aggregated into at
+ * most {@link #MOST_POINTS} points to bound the file size of long runs.
  */
 final class TimelinePlot {
     private static final int MOST_POINTS = 300;

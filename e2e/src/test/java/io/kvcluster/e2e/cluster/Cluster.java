@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 
 /** One KvCluster on a target. */
 public final class Cluster {
-    /** The cluster that most scenarios share: each leaves it as it found it. */
+    /** The name of the cluster that most scenarios share. Each scenario must restore its state. */
     public static final String SHARED = "e2e";
 
     public static final String CONTAINER = "storage-node";
@@ -58,7 +58,7 @@ public final class Cluster {
         this.name = name;
     }
 
-    /** Made when it is not there, and whole: every member live and every pod ready. */
+    /** Returns the shared cluster once it is settled, and creates it first if necessary. */
     public static Cluster shared(Target target) {
         Cluster cluster = new Cluster(target, SHARED);
         if (cluster.find().isEmpty()) {
@@ -76,7 +76,11 @@ public final class Cluster {
         return target;
     }
 
-    /** As {@code kubectl apply --server-side}. @throws io.fabric8.kubernetes.client.KubernetesClientException when it is refused */
+    /**
+     * Applies the spec, like {@code kubectl apply --server-side}.
+     *
+     * @throws io.fabric8.kubernetes.client.KubernetesClientException if the API server rejects it
+     */
     public void apply(Spec spec) {
         GenericKubernetesResource resource = Serialization.unmarshal(spec.yaml(name), GenericKubernetesResource.class);
         generic(target)
@@ -86,7 +90,7 @@ public final class Cluster {
                 .serverSideApply();
     }
 
-    /** As {@code kubectl patch --type merge}: fields of the spec, null takes one away. */
+    /** Patches the spec, like {@code kubectl patch --type merge}. A null value removes a field. */
     public void patchSpec(String json) {
         generic(target).withName(name).patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":" + json + "}");
     }
@@ -99,7 +103,7 @@ public final class Cluster {
                         Serialization.asJson(Map.of("metadata", Map.of("annotations", Map.of(annotation, value)))));
     }
 
-    /** Untyped access, for specs that the typed form would complete or refuse. */
+    /** Untyped access, for specs that the typed model would fill with defaults or reject. */
     public static NonNamespaceOperation<
                     GenericKubernetesResource, GenericKubernetesResourceList, Resource<GenericKubernetesResource>>
             generic(Target target) {
@@ -121,7 +125,7 @@ public final class Cluster {
         return find().map(KvCluster::getStatus);
     }
 
-    /** The status of the spec as it is now; empty while the operator has not seen it. */
+    /** Returns the status, or empty if the operator has not observed the current generation. */
     public Optional<KvClusterStatus> currentStatus() {
         return find().filter(cluster -> cluster.getStatus() != null
                         && cluster.getMetadata()
@@ -150,7 +154,7 @@ public final class Cluster {
                 .findFirst();
     }
 
-    /** The store of a member, as the status names it. */
+    /** Returns the store ID that the status reports for the pod. */
     public String storeOf(String pod) {
         return member(pod).map(MemberStatus::storeId).orElseThrow();
     }
@@ -159,14 +163,14 @@ public final class Cluster {
         return status().map(KvClusterStatus::blockedBy).orElse(List.of());
     }
 
-    /** The operator would give the member up, and holds it because as many as may go in an hour did. */
+    /** Returns true if the hourly limit delays the replacement of this member. */
     public boolean isReplacementLimited(String pod) {
         return blockers().stream()
                 .anyMatch(blocker -> blocker.check().equals("ReplacementsLimited")
                         && blocker.object().equals("Pod/" + pod));
     }
 
-    /** Gives the store up, as an administrator does who knows that it is lost for good. */
+    /** Confirms that the store is permanently lost, as an administrator would, so that the operator replaces it. */
     public void giveUp(String storeId) {
         annotate("kvcluster.io/replace-store", storeId);
     }
@@ -175,7 +179,10 @@ public final class Cluster {
         awaitStatus("Available", status -> isTrue(status, "Available"));
     }
 
-    /** Available, nothing degraded, nothing held up or under way; every pod ready, in the status too; every node serving. */
+    /**
+     * Waits until the cluster is Available and not Degraded, Progressing or blocked, every member is live and ready,
+     * and every node serves.
+     */
     public void awaitSettled() {
         awaitSettled(target.patience());
     }
@@ -239,7 +246,7 @@ public final class Cluster {
                 .toList();
     }
 
-    /** Sorted by name. */
+    /** Returns the storage pods, sorted by name. */
     public List<Pod> pods() {
         return target
                 .client()
@@ -257,7 +264,7 @@ public final class Cluster {
         return pods().stream().map(pod -> pod.getMetadata().getName()).toList();
     }
 
-    /** By pod: a text that changes when the pod is replaced or its container restarted. */
+    /** Returns a token for each pod that changes when the pod is recreated or its container restarts. */
     public Map<String, String> incarnations() {
         return pods().stream()
                 .collect(Collectors.toMap(
@@ -284,7 +291,7 @@ public final class Cluster {
                                 && condition.getStatus().equals("True"));
     }
 
-    /** Every pod that has an address. */
+    /** Returns a client for every pod that has an IP address. */
     public List<NodeClient> nodes() {
         return pods().stream()
                 .filter(pod -> pod.getStatus() != null && pod.getStatus().getPodIP() != null)
@@ -299,7 +306,7 @@ public final class Cluster {
                 .orElseThrow(() -> new IllegalStateException("pod " + pod + " has no address"));
     }
 
-    /** Claims of its pods, also those that outlived it. */
+    /** Returns the cluster's PVCs, including those whose pods no longer exist. */
     public List<PersistentVolumeClaim> claims() {
         return target.client()
                 .persistentVolumeClaims()
@@ -309,7 +316,7 @@ public final class Cluster {
                 .getItems();
     }
 
-    /** Kubernetes keeps it until its pod is gone. */
+    /** Deletes the pod's PVC. Kubernetes retains it until the pod is gone. */
     public void deleteClaimOf(String pod) {
         boolean none = target.client()
                 .persistentVolumeClaims()
@@ -330,7 +337,7 @@ public final class Cluster {
                 .get());
     }
 
-    /** A client with the present nodes as seeds, connected. */
+    /** Returns a connected client whose seeds are the current nodes. */
     public KvClient connect() {
         KvClient client = KvClient.connect(KvClientConfig.of(
                 nodes().stream().map(node -> node.address().grpc()).toArray(Address[]::new)));
@@ -338,7 +345,7 @@ public final class Cluster {
         return client;
     }
 
-    /** Deletes it and returns when nothing is left of it but claims that it keeps. */
+    /** Deletes the KvCluster and waits until it and its pods are gone. */
     public void delete() {
         resource().delete();
         awaitGone();

@@ -34,12 +34,12 @@ public final class Digests {
     }
 
     /**
-     * How the replicas compare.
+     * The result of comparing the replicas.
      *
-     * @param partitions that were compared
-     * @param differing those of which not every replica that must have one has told the same root
-     * @param hints that wait for other stores
-     * @param dirtyPairs of replicas that may differ
+     * @param partitions the number of partitions compared
+     * @param differing the partitions for which a root is missing or the roots differ
+     * @param hints the number of undelivered hints
+     * @param dirtyPairs the number of replica pairs that may differ
      */
     public record Comparison(int partitions, Set<Integer> differing, long hints, long dirtyPairs) {
         public Comparison {
@@ -51,7 +51,12 @@ public final class Digests {
         }
     }
 
-    /** Nothing is written meanwhile. @param replicas of each partition */
+    /**
+     * Starts a repair on every node and waits until the replicas are equal or the limit expires. All writes must have
+     * stopped.
+     *
+     * @param replicas the replication factor
+     */
     public Comparison awaitEqual(int replicas, Duration limit) {
         all(storeId -> repairs.start(storeId, RepairRequest.getDefaultInstance()));
         try {
@@ -64,7 +69,7 @@ public final class Digests {
         }
     }
 
-    /** How long it takes until all roots are equal, by what the replicas do anyway. */
+    /** Returns the time until all roots are equal, without starting a repair. */
     public Duration untilEqual(int replicas, Duration limit) {
         long began = System.nanoTime();
         await("all replicas are equal")

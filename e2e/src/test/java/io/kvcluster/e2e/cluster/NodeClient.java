@@ -25,7 +25,7 @@ public record NodeClient(String name, PodAddress address) {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
-    /** An HTTP answer. */
+    /** An HTTP response. */
     public record Answer(int status, byte[] body, java.net.http.HttpHeaders headers) {
         public JsonNode json() {
             try {
@@ -57,7 +57,7 @@ public record NodeClient(String name, PodAddress address) {
         }
     }
 
-    /** @param parameters as in a URL, may be empty: {@code consistency=quorum} */
+    /** @param parameters a query string such as {@code consistency=quorum}; may be empty */
     public Answer put(String key, String value, String parameters) {
         return send(
                 "PUT",
@@ -66,7 +66,7 @@ public record NodeClient(String name, PodAddress address) {
                 Map.of());
     }
 
-    /** With the causal context of an earlier answer. */
+    /** Puts with the causal context of an earlier response. */
     public Answer putAfter(String context, String key, String value, String parameters) {
         return send(
                 "PUT",
@@ -91,7 +91,7 @@ public record NodeClient(String name, PodAddress address) {
         return send("DELETE", kv(key, parameters), new byte[0], Map.of());
     }
 
-    /** With the causal context of an earlier answer. */
+    /** Deletes with the causal context of an earlier response. */
     public Answer deleteAfter(String context, String key, String parameters) {
         return send("DELETE", kv(key, parameters), new byte[0], Map.of("X-KV-Context", context));
     }
@@ -108,7 +108,7 @@ public record NodeClient(String name, PodAddress address) {
         return send("GET", path, new byte[0], headers);
     }
 
-    /** False also when nothing answers. */
+    /** Returns false if the node is not ready or is unreachable. */
     public boolean isReady() {
         try {
             return ask("/health/ready").status() == 200;
@@ -117,7 +117,7 @@ public record NodeClient(String name, PodAddress address) {
         }
     }
 
-    /** As this node sees the others. */
+    /** Returns true if this node reports every member as UP. */
     public boolean seesAllUp() {
         try {
             JsonNode nodes = ask("/nodes").json().path("nodes");
@@ -129,7 +129,7 @@ public record NodeClient(String name, PodAddress address) {
         }
     }
 
-    /** As this node sees it: UP, DOWN, or empty when it does not know the other. */
+    /** Returns the status that this node reports for another: UP, DOWN, or empty if it is unknown. */
     public String statusOf(String other) {
         return ask("/nodes")
                 .json()
@@ -141,7 +141,7 @@ public record NodeClient(String name, PodAddress address) {
                 .orElse("");
     }
 
-    /** To this node alone; the caller ends it. */
+    /** Opens a gRPC channel to this node. The caller must shut it down. */
     public ManagedChannel channel() {
         return NettyChannelBuilder.forAddress(address.host(), address.grpcPort())
                 .usePlaintext()

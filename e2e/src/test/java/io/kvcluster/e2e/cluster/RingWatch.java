@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Every version of a cluster's ring that its API server ever had while this was open, from a watch on the ConfigMap. */
+/** Watches the ring's ConfigMap and records every version until it is closed. */
 public final class RingWatch implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -24,7 +24,7 @@ public final class RingWatch implements AutoCloseable {
     private final Map<String, String> endings = new ConcurrentSkipListMap<>();
     private final Watch watch;
 
-    /** @param hash of the ring, as it carries it itself */
+    /** @param hash the hash stored in the ring */
     public record Version(long epoch, String hash, String resourceVersion) {}
 
     private RingWatch(Cluster cluster) {
@@ -56,7 +56,10 @@ public final class RingWatch implements AutoCloseable {
         version(map).ifPresent(versions::add);
     }
 
-    /** Of the ring that the ConfigMap holds; epoch -1 when it holds none. */
+    /**
+     * Returns the version of the ring in the ConfigMap, or empty if it has none. The epoch is -1 if the JSON is
+     * invalid.
+     */
     public static Optional<Version> version(ConfigMap map) {
         String text = map.getData() == null ? null : map.getData().get("ring.json");
         if (text == null) {
@@ -72,7 +75,7 @@ public final class RingWatch implements AutoCloseable {
         }
     }
 
-    /** In the order in which they were written; a version that came twice on the watch is one. */
+    /** Returns the versions in write order, without duplicate watch events. */
     public List<Version> versions() {
         if (endings.containsKey("broken")) {
             throw new AssertionError("the watch broke, so the record has gaps: " + endings);
@@ -80,7 +83,7 @@ public final class RingWatch implements AutoCloseable {
         return versions.stream().distinct().toList();
     }
 
-    /** Epochs that were written more than once, with their versions: none, unless the ConfigMap was lost. */
+    /** Returns the epochs that were written more than once. This may happen only after the ConfigMap was lost. */
     public Map<Long, List<Version>> writtenTwice() {
         Map<Long, List<Version>> byEpoch = new TreeMap<>();
         versions()
@@ -90,7 +93,7 @@ public final class RingWatch implements AutoCloseable {
         return byEpoch;
     }
 
-    /** Epochs that had two contents: never. */
+    /** Returns the epochs that were written with different contents. This must never happen. */
     public Map<Long, List<Version>> forks() {
         Map<Long, List<Version>> forks = writtenTwice();
         forks.values()

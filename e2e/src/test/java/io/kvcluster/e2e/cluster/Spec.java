@@ -11,7 +11,7 @@ public record Spec(Map<String, Object> fields) {
         fields = Map.copyOf(fields);
     }
 
-    /** Three pods with three copies, in the target's zones, quick to notice failures, small volumes. */
+    /** Three pods with replication factor 3, in the target's zones, with fast failure detection and small volumes. */
     public static Spec of(Target target) {
         Spec spec = new Spec(Map.of())
                 .with("storage", Map.of("size", "256Mi", "reclaim", "Delete"))
@@ -20,7 +20,7 @@ public record Spec(Map<String, Object> fields) {
         return target.zones().size() < 2 ? spec : spec.with("topology", Map.of("zones", target.zones()));
     }
 
-    /** One pod with one copy. */
+    /** One pod with replication factor 1. */
     public static Spec single(Target target) {
         return of(target).without("topology").with("replicas", 1).with("replicationFactor", 1);
     }

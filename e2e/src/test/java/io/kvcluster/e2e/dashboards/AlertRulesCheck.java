@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Of which clusters the alerts tell, by what an operator exposes of them. Needs a Prometheus, as {@link DashboardsCheck} does. */
+/** Checks which clusters the alerts fire for, given fixed metrics. Needs Prometheus, like {@link DashboardsCheck}. */
 final class AlertRulesCheck {
     private static final Duration SCRAPES = Duration.ofSeconds(30);
 

@@ -197,7 +197,7 @@ final class DashboardsCheck {
         return names;
     }
 
-    /** A sample that is a number: 0 / 0 would draw nothing. */
+    /** Returns true if some sample is not NaN. A result of 0 / 0 would leave the panel empty. */
     private static boolean hasNumber(JsonNode samples) {
         return samples.valueStream()
                 .anyMatch(sample -> !sample.at("/value/1").textValue().equals("NaN"));

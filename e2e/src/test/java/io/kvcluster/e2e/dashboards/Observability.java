@@ -23,7 +23,7 @@ final class Observability {
 
     private Observability() {}
 
-    /** @param where dashboard and panel, or alert */
+    /** @param where the dashboard and panel, or the alert name */
     record Query(String where, String text) {
         TreeSet<String> metrics() {
             TreeSet<String> names = new TreeSet<>();
@@ -34,7 +34,7 @@ final class Observability {
             return names;
         }
 
-        /** As Grafana sends it, for all clusters. */
+        /** Returns the query with its variables substituted as Grafana does when all clusters are selected. */
         String filled() {
             return text.replace("$__rate_interval", "30s")
                     .replace("$namespace", allValue("namespace"))
@@ -122,7 +122,7 @@ final class Observability {
         return queries;
     }
 
-    /** The metrics in the table of the docs; a histogram has the three names that Prometheus gives it. */
+    /** Returns the metric names in the reference page. Histograms and summaries expand to _bucket, _sum and _count. */
     static TreeSet<String> documented() {
         TreeSet<String> names = new TreeSet<>();
         String text;

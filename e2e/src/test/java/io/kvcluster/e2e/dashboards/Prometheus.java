@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A real Prometheus in a process, on loopback, that scrapes each second. */
+/** A real Prometheus process that listens on loopback and scrapes every second. */
 final class Prometheus implements AutoCloseable {
     private static final Duration START = Duration.ofSeconds(60);
     private static final Duration ANSWER = Duration.ofSeconds(30);
@@ -31,7 +31,7 @@ final class Prometheus implements AutoCloseable {
     private final Process process;
     private final int port;
 
-    /** @param labels as the chart's monitors give them, in YAML */
+    /** @param labels the target labels that the chart's monitors would add, in YAML */
     record Scraped(String address, String labels) {}
 
     static Path binary() {
@@ -88,7 +88,7 @@ final class Prometheus implements AutoCloseable {
         return Double.parseDouble(samples.at("/0/value/1").textValue());
     }
 
-    /** The rules that it loaded, with their health. */
+    /** Returns the loaded rules, including their health. */
     List<JsonNode> rules() {
         return ask("/api/v1/rules")
                 .at("/data/groups")

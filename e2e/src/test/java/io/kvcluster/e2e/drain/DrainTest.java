@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node that stops in order fails no operation, wherever it is at that moment, and none takes effect twice. */
+/** Graceful shutdown must neither fail an operation nor apply it twice, at whatever stage the operation is. */
 @Tag("slow")
 final class DrainTest {
     private static final RequestOptions QUORUM =
@@ -40,20 +40,20 @@ final class DrainTest {
     private static final String KEY = "k";
     private static final Duration GRACE = Duration.ofSeconds(60);
 
-    /** How operations travel. */
+    /** Whether operations use unary calls or a session stream. */
     enum Travel {
         CALLS,
         SESSION
     }
 
-    /** Where the write is when the node is asked to stop. */
+    /** The stage of the write when the shutdown starts. */
     enum Point {
         ON_ITS_WAY,
         IN_THE_NODE,
         ANSWER_ON_ITS_WAY,
-        /** The client has heard nothing yet. */
+        /** The client has not received the shutdown notice yet. */
         NOT_SENT_YET,
-        /** The client knows that its session ends, and not yet that the connection does. */
+        /** The client has seen its session close, but has not received the GOAWAY. */
         SENT_AFTER_THE_SESSION
     }
 
@@ -77,12 +77,12 @@ final class DrainTest {
         second.close();
     }
 
-    /** Machines that test are busy. */
+    /** Uses a generous timeout, because test machines may be overloaded. */
     private static ConditionFactory patiently() {
         return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(2));
     }
 
-    /** Asks the first node as long as it serves. */
+    /** Returns a client that uses the first node for as long as that node serves. */
     private KvClient client(Travel travel, int port) {
         KvClientConfig config = KvClientConfig.of(
                 Address.parse("127.0.0.1:" + port, port), Address.parse("127.0.0.1:" + second.port(), second.port()));
@@ -150,12 +150,17 @@ final class DrainTest {
             };
             link.release();
             assertThat(written.get(60, TimeUnit.SECONDS)).isInstanceOf(WriteOutcome.Applied.class);
-            assertThat(stopped.get(60, TimeUnit.SECONDS)).as("in order").isTrue();
+            assertThat(stopped.get(60, TimeUnit.SECONDS))
+                    .as("graceful shutdown completed in time")
+                    .isTrue();
         }
         assertThat(applied.get(Key.of(KEY))).hasValue(1);
     }
 
-    /** The connection stays open until the client knows of the end: the outcome of later requests would be unknown. */
+    /**
+     * Starts the shutdown and checks that the connection stays open until the client has been notified. Otherwise later
+     * requests would have an unknown outcome.
+     */
     private void stopFirst() {
         stopped = first.stop(GRACE);
         await().during(Duration.ofMillis(300))
@@ -183,7 +188,7 @@ final class DrainTest {
                 int before = byFirst.get();
                 patiently().until(() -> byFirst.get() > before + 200);
                 assertThat(first.stop(GRACE).get(60, TimeUnit.SECONDS))
-                        .as("in order")
+                        .as("graceful shutdown completed in time")
                         .isTrue();
                 first.startAgain();
             }

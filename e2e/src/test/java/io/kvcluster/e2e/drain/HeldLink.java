@@ -21,8 +21,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A network between clients and a server that can hold bytes back: all those to the server, and to the client all or those that follow
- * the first GOAWAY. It loses nothing, and delivers the end of a connection after the bytes before it.
+ * A TCP proxy that can hold back all bytes to the server, and either all bytes to the client or those from the first
+ * GOAWAY on. It drops nothing, and forwards a close only after the preceding bytes.
  */
 final class HeldLink implements AutoCloseable {
     private static final int FRAME_HEADER_BYTES = 9;
@@ -65,7 +65,7 @@ final class HeldLink implements AutoCloseable {
         holdGoAway = true;
     }
 
-    /** Everything moves again. */
+    /** Resumes forwarding in both directions. */
     void release() {
         lock.lock();
         try {
@@ -78,17 +78,17 @@ final class HeldLink implements AutoCloseable {
         }
     }
 
-    /** Bytes that clients have sent and this keeps. */
+    /** Returns the number of client bytes that have not been forwarded yet. */
     long heldUp() {
         return heldUp.get();
     }
 
-    /** The server has said that it goes, and no client knows. */
+    /** Returns true if the server has sent a GOAWAY that this proxy held back. */
     boolean isGoAwayHeld() {
         return goAwayHeld;
     }
 
-    /** The server has ended a connection. */
+    /** Returns true if the server has closed a connection. */
     boolean isServerClosed() {
         return serverClosed;
     }
@@ -101,7 +101,7 @@ final class HeldLink implements AutoCloseable {
                 Thread.startVirtualThread(() -> connect(client));
             }
         } catch (SocketException closed) {
-            // the end of the test
+            // The test has closed the listener.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -121,7 +121,7 @@ final class HeldLink implements AutoCloseable {
             passing.interrupt();
             passing.join();
         } catch (IOException noServer) {
-            // the client sees a connection that ends at once
+            // The client sees a connection that closes immediately.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -136,7 +136,7 @@ final class HeldLink implements AutoCloseable {
                 up.add(Arrays.copyOf(chunk, length));
             }
         } catch (IOException ended) {
-            // clients may end at any time
+            // The client may disconnect at any time.
         }
         up.add(END);
     }
@@ -150,11 +150,11 @@ final class HeldLink implements AutoCloseable {
             }
             to.shutdownOutput();
         } catch (IOException | InterruptedException ended) {
-            // servers too
+            // The server may disconnect at any time.
         }
     }
 
-    /** Frame by frame: a server sends nothing else. */
+    /** Forwards server output frame by frame. An HTTP/2 server sends only frames. */
     private void down(Socket from, Socket client) {
         try (client) {
             DataInputStream in = new DataInputStream(from.getInputStream());

@@ -41,7 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** The client port of a node before a handler that counts how often it applied the write of a key, and may keep its answers. */
+/** A real gRPC server with a fake handler that counts the writes of each key and can hold back its responses. */
 final class StoppingNode implements AutoCloseable {
     private static final AtomicLong VERSIONS = new AtomicLong(1L << 60);
 
@@ -53,7 +53,7 @@ final class StoppingNode implements AutoCloseable {
     private final int port;
     private GrpcApiServer server;
 
-    /** @param applied how often each key was written on any node */
+    /** @param applied the number of writes of each key, shared by all nodes */
     StoppingNode(String name, Map<Key, AtomicInteger> applied) throws IOException {
         this.name = name;
         this.applied = applied;
@@ -104,12 +104,12 @@ final class StoppingNode implements AutoCloseable {
         return port;
     }
 
-    /** Requests under way, open sessions among them. */
+    /** Returns the number of requests in flight, including open sessions. */
     int requests() {
         return server.inFlightRequests();
     }
 
-    /** Answers stay here until {@link #answer}. */
+    /** Holds back responses until {@link #answer} is called. */
     void keepAnswers() {
         keeping = true;
     }
@@ -125,7 +125,7 @@ final class StoppingNode implements AutoCloseable {
         }
     }
 
-    /** In order, as a process that is asked to end. True: every request was answered in time. */
+    /** Shuts down gracefully. The result is true if every request completed within the grace period. */
     CompletableFuture<Boolean> stop(Duration grace) {
         GrpcApiServer stopping = server;
         return CompletableFuture.supplyAsync(
@@ -139,7 +139,7 @@ final class StoppingNode implements AutoCloseable {
                 Thread::startVirtualThread);
     }
 
-    /** After it was stopped: again at the same port. */
+    /** Restarts the stopped server on the same port. */
     void startAgain() throws IOException {
         server = start(port);
     }
@@ -151,7 +151,7 @@ final class StoppingNode implements AutoCloseable {
         eventLoops.close();
     }
 
-    /** Clients then keep to their seeds, in order. */
+    /** Without a ring, clients use their seeds in order. */
     private static final class NoRing implements ClusterView {
         @Override
         public Optional<RingTable> ring() {

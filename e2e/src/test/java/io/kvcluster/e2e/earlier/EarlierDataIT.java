@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever kind of record an earlier release has left on the disks, today's nodes open it. */
+/** Current nodes must open every type of record that an earlier release left on disk. */
 final class EarlierDataIT {
     private static final int KEYS = 40;
     private static final int AWAY = 2;
@@ -22,7 +22,7 @@ final class EarlierDataIT {
     @TempDir
     private Path folder;
 
-    /** Each key with its value; empty: deleted or expired. */
+    /** The value of each key; empty if it is deleted or expired. */
     private final Map<String, String> expected = new TreeMap<>();
 
     @Test
@@ -37,25 +37,25 @@ final class EarlierDataIT {
             members.awaitAllUp();
             fill(members.node(0));
 
-            // 1. every partition is to get a third replica, and one member is away before that has ended
+            // 1. Start adding a third replica to every partition, and kill a member before the moves complete.
             assertThat(operator.step(3)).isFalse();
             members.kill9(AWAY);
             changeWhileOneIsAway(members.node(0));
             assertThat(operator.status(0).getCopiesCount())
-                    .as("a move half-way")
+                    .as("moves in progress")
                     .isPositive();
             assertThat(operator.status(0).getHints() + operator.status(1).getHints())
-                    .as("hints for the member that is away")
+                    .as("hints for the killed member")
                     .isPositive();
             members.stop(0);
             members.kill9(1);
 
-            // 2. today's nodes go on from there
+            // 2. Resume on the same data with the current release.
             for (int member = 0; member < Members.COUNT; member++) {
                 members.start(member, Release.today());
             }
             members.awaitAllUp();
-            await("the move ends").atMost(PATIENCE).until(() -> operator.step(3));
+            await("the moves complete").atMost(PATIENCE).until(() -> operator.step(3));
             for (int member = 0; member < Members.COUNT; member++) {
                 assertThat(operator.status(member).getSuspectPartitions()).isZero();
                 awaitEverything(members.node(member));
@@ -97,7 +97,7 @@ final class EarlierDataIT {
         expected.put(key, "");
     }
 
-    /** In its own replicas. */
+    /** Waits until the node's own replicas hold all expected data. */
     private void awaitEverything(NodeClient node) {
         await(node.name() + " holds everything").atMost(PATIENCE).untilAsserted(() -> {
             Map<String, String> held = new TreeMap<>();

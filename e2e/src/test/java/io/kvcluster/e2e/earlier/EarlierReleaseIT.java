@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of an earlier release is upgraded member by member, and goes back, on the data that it has. The {@code kv} of both releases works
- * all the way.
+ * Upgrades a cluster of an earlier release member by member and downgrades it again, on its existing data. The {@code
+ * kv} of both releases must work at every stage.
  */
 final class EarlierReleaseIT {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -45,10 +45,10 @@ final class EarlierReleaseIT {
     private Members members;
     private List<Shell> shells;
     private Path acknowledged;
-    /** Every key that is there, with its value. */
+    /** The value of every existing key. */
     private final Map<String, String> expected = new TreeMap<>();
 
-    /** The siblings of one more, where there are any. */
+    /** The expected siblings of {@link #CART}, or null if the cluster keeps no siblings. */
     private TreeSet<String> cart;
 
     private final Map<String, String> contexts = new TreeMap<>();
@@ -67,7 +67,7 @@ final class EarlierReleaseIT {
         }
     }
 
-    /** Each member is stopped in order, upgraded and taken back while clients read and write. */
+    /** Each member is stopped gracefully, upgraded and later downgraded while clients read and write. */
     @Test
     void noOperationFailsOnTheWayToTodaysReleaseAndBack() throws Exception {
         try (Members all = halfWay("LastWriterWins");
@@ -107,7 +107,7 @@ final class EarlierReleaseIT {
         assertThat(members.node(2).get("plain", "consistency=all").value()).isEqualTo("value");
     }
 
-    /** A cluster of the earlier release with data of every kind, whose first member is upgraded after it was killed. */
+    /** Starts a cluster of the earlier release, writes every type of data, then kills and upgrades its first member. */
     private Members halfWay(String conflictResolution) throws Exception {
         members = new Members(folder);
         today = Release.today();
@@ -123,7 +123,7 @@ final class EarlierReleaseIT {
         check("before");
 
         members.kill9(0);
-        changeWhileOneIsAway(); // the others hold writes and deletes for it
+        changeWhileOneIsAway(); // the other members store hints for it
         members.start(0, today);
         members.awaitAllUp();
         check("one of three");
@@ -168,7 +168,10 @@ final class EarlierReleaseIT {
         }
     }
 
-    /** Whatever was acknowledged is there for both, on each replica, and writes go on where the last one ended. */
+    /**
+     * Checks that the {@code kv} of both releases reads all acknowledged data, that every replica has the imported
+     * keys, and that versions keep increasing.
+     */
     private void check(String stage) throws IOException {
         writesOfEachMemberFollowEachOther(stage);
         for (Shell kv : shells) {
@@ -189,7 +192,7 @@ final class EarlierReleaseIT {
                         == 0);
     }
 
-    /** From what is expected; by key, and short. */
+    /** Returns a short description for each key whose value differs from the expected one. */
     private Map<String, String> differences(Map<String, String> found) {
         TreeSet<String> keys = new TreeSet<>(expected.keySet());
         keys.addAll(found.keySet());
@@ -202,7 +205,7 @@ final class EarlierReleaseIT {
         return differences;
     }
 
-    /** All keys but those of the traffic, and the one with siblings, of which an export has only one. */
+    /** Exports all keys except the traffic keys and the key with siblings. */
     private Map<String, String> exported(Shell kv) throws IOException {
         Path file = folder.resolve("exported.jsonl");
         Files.deleteIfExists(file);
@@ -217,7 +220,7 @@ final class EarlierReleaseIT {
         return all;
     }
 
-    /** The coordinator is another one each time, of whatever release. */
+    /** Writes one key through each member in turn, whatever its release, and checks that the versions increase. */
     private void writesOfEachMemberFollowEachOther(String stage) {
         for (int round = 0; round < 3; round++) {
             for (NodeClient node : members.nodes()) {
@@ -238,7 +241,7 @@ final class EarlierReleaseIT {
         }
     }
 
-    /** Of the earlier {@code kv}, with today's nodes alone. */
+    /** Runs the commands of the earlier {@code kv} against a fully upgraded cluster. */
     private void everyCommandWorks() throws IOException {
         Shell kv = shells.getFirst();
         Path operations = folder.resolve("operations.jsonl");

@@ -21,14 +21,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three nodes as processes, each of the release that is wanted. */
+/** Three node processes, each of which can run a different release. */
 final class Members implements AutoCloseable {
     static final int COUNT = 3;
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final Path folder;
-    /** Other runs may be under way on this machine. */
+    /** Random, because other runs may be in progress on this machine. */
     private final String subnet = "127." + ThreadLocalRandom.current().nextInt(100, 200) + "."
             + ThreadLocalRandom.current().nextInt(1, 255);
 
@@ -55,7 +55,7 @@ final class Members implements AutoCloseable {
         return nodes().stream().map(node -> node.address().grpc().toString()).collect(Collectors.joining(","));
     }
 
-    /** On the data that it has. */
+    /** Starts a member on its existing data directory. */
     void start(int member, Release release) throws IOException {
         NodeClient node = node(member);
         List<String> command = List.of(
@@ -84,12 +84,12 @@ final class Members implements AutoCloseable {
         processes[member] = program.start();
     }
 
-    /** By which the ring knows it. */
+    /** Returns the member's address in the ring. */
     static String hostName(int member) {
         return "member-" + member + ".upgraded-nodes.default.svc";
     }
 
-    /** In order. */
+    /** Stops a member gracefully. */
     void stop(int member) throws InterruptedException {
         assertThat(processes[member].isAlive())
                 .as("%s still runs", node(member).name())
@@ -98,7 +98,7 @@ final class Members implements AutoCloseable {
         awaitEnd(member);
     }
 
-    /** The same data under another release, in order. */
+    /** Gracefully restarts a member on the same data with another release. */
     void replace(int member, Release release) throws IOException, InterruptedException {
         stop(member);
         start(member, release);
@@ -117,7 +117,7 @@ final class Members implements AutoCloseable {
         Files.move(data, data.resolveSibling(node(member).name() + ".lost"));
     }
 
-    /** A release that cannot read the data says so, and ends. Returns what it logged. */
+    /** Restarts a member with a release that cannot read its data, waits for it to exit, and returns its log output. */
     String refuses(int member, Release release) throws IOException, InterruptedException {
         stop(member);
         Path log = folder.resolve(node(member).name() + ".log");
@@ -134,7 +134,7 @@ final class Members implements AutoCloseable {
                 .isTrue();
     }
 
-    /** Every node runs, and none has ever logged an error. */
+    /** Asserts that every node is running and that none has logged an error. */
     void assertSound() throws IOException {
         for (int member = 0; member < COUNT; member++) {
             assertThat(processes[member].isAlive())

@@ -18,17 +18,17 @@ import java.util.zip.GZIPInputStream;
 /**
  * The programs of one release.
  *
- * @param nodeClassPath as for {@code java -cp}
- * @param classes loads its client library
+ * @param nodeClassPath the class path of the node, in the format of {@code java -cp}
+ * @param classes the loader of its client library
  */
 record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
     private static final String OURS = "io.kvcluster.";
-    /** What this build made, in contrast to libraries. */
+    /** Matches the class path entries that this build produced, as opposed to libraries. */
     private static final Pattern BUILT = Pattern.compile(".*/target/(classes|test-classes|[^/]+\\.jar)/?");
 
     private static final Pattern TESTS = Pattern.compile(".*/(test-classes|[^/]+-tests\\.jar)/?");
 
-    /** The command {@code kv}, from its arguments to its exit code. */
+    /** Runs {@code kv} with the arguments and returns its exit code. */
     interface Kv {
         int run(PrintWriter out, PrintWriter err, String... arguments) throws ReflectiveOperationException;
     }
@@ -41,7 +41,7 @@ record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
                 KvMain.class.getClassLoader());
     }
 
-    /** @param folder for its unpacked classes, which are read as long as it runs */
+    /** @param folder receives the unpacked jar, and must exist for as long as the release is used */
     static Release of(String commit, Path folder) throws IOException, ReflectiveOperationException {
         Path jar = folder.resolve(commit + ".jar");
         try (InputStream kept = Release.class.getResourceAsStream("/earlier/" + commit + ".jar.gz")) {
@@ -67,7 +67,9 @@ record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
                         .toList());
     }
 
-    /** Today's classes would hide those of the same name. */
+    /**
+     * A parent loader that exposes only libraries, so that current classes do not shadow those of the earlier release.
+     */
     private static final class LibrariesAlone extends ClassLoader {
         LibrariesAlone() {
             super(Release.class.getClassLoader());

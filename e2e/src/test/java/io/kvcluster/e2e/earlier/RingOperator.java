@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The operator's part, of today's release, as after an upgrade that begins with the operator: makes rings and gives them to all nodes. */
+/** Stands in for the current operator, which is upgraded first: it builds rings and pushes them to all nodes. */
 final class RingOperator {
     static final int PARTITIONS = 8;
 
@@ -50,7 +50,7 @@ final class RingOperator {
         this.members = members;
     }
 
-    /** With majorities as quorums. */
+    /** Creates and pushes the initial ring, with majority quorums. */
     void firstRing(String conflictResolution, int replicationFactor) {
         List<RingChange.NewMember> all = new ArrayList<>();
         for (int member = 0; member < Members.COUNT; member++) {
@@ -101,7 +101,11 @@ final class RingOperator {
         push(((RingCheck.Valid) ForcedRecovery.apply(ring, lost)).ring());
     }
 
-    /** One step towards so many replicas of each key, as far as the nodes' reports allow one. @return whether nothing is left to do */
+    /**
+     * Advances the ring by one step towards the replication factor, if the nodes' reports allow it.
+     *
+     * @return true if the ring is settled
+     */
     boolean step(int replicationFactor) {
         List<StoreReport> reports = new ArrayList<>();
         for (int member = 0; member < Members.COUNT; member++) {

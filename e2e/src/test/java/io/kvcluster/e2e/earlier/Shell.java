@@ -13,11 +13,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The {@code kv} of one release, as a user types it. */
+/** Runs the {@code kv} command of one release. */
 record Shell(Release release, String servers) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** How a command ended. */
+    /** The exit code and output of a command. */
     record Ended(int code, String out, String err) {
         JsonNode json() {
             try {
@@ -41,7 +41,7 @@ record Shell(Release release, String servers) {
         }
     }
 
-    /** It has to succeed. */
+    /** Runs a command and asserts that it succeeds. */
     Ended does(String... arguments) {
         Ended ended = run(arguments);
         assertThat(ended.code())
@@ -50,7 +50,7 @@ record Shell(Release release, String servers) {
         return ended;
     }
 
-    /** All values that the key has at quorum, none when it has none. */
+    /** Returns all values of the key at quorum, or an empty set if it does not exist. */
     TreeSet<String> values(String key) {
         Ended ended = run("get", key, "-c", "quorum", "-o", "json");
         JsonNode answer = ended.json();

@@ -13,7 +13,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Clients on both sides of a partition that write and read the same few keys, each side by its own nodes. */
+/**
+ * Clients on both sides of a network partition that write and read the same few keys, each through the nodes on its
+ * side.
+ */
 final class BothSides implements AutoCloseable {
     private static final int KEYS = 12;
     private static final long EVERY_MILLIS = 60;
@@ -23,7 +26,7 @@ final class BothSides implements AutoCloseable {
     private final String level;
     private final Map<RequestSample.Side, List<NodeClient>> nodes;
     private final ScheduledExecutorService clients = Executors.newScheduledThreadPool(4);
-    /** By key: the latest version that was acknowledged, wherever. */
+    /** For each key, the highest version acknowledged on either side. */
     private final Map<String, Long> latest = new ConcurrentHashMap<>();
 
     private final AtomicLong values = new AtomicLong();
@@ -41,7 +44,7 @@ final class BothSides implements AutoCloseable {
         }
     }
 
-    /** The node is cut off now. */
+    /** Records the start of the partition. */
     void cut() {
         cutNanos = System.nanoTime();
     }
@@ -50,7 +53,7 @@ final class BothSides implements AutoCloseable {
         return (System.nanoTime() - cutNanos) / 1e9;
     }
 
-    /** In the order of the answers, in seconds since the cut. */
+    /** Returns the samples in response order, with times in seconds since the partition began. */
     List<RequestSample> asked() {
         double moved = cutNanos / 1e9;
         return asked.stream()

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code make cap}: who answers and who refuses while a node is cut off, what differs, and how it heals. */
+/** {@code make cap}: measures availability, stale reads, conflicts and recovery while one node is isolated. */
 @Scenario
 @Tag("experiment")
 @Tag(Ability.NEEDS_PARTITION)

@@ -3,7 +3,7 @@ package io.kvcluster.e2e.experiments;
 import java.util.List;
 import java.util.Locale;
 
-/** Who answered when: a row for each kind of request on each side, a mark for each request. */
+/** Plots the responses over time, with a row for each request type and side, and a mark for each request. */
 final class CapPlot {
     private static final int WIDTH = 960;
     private static final int LEFT = 250;

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one way to run the store did while a node was cut off.
+ * The behavior of one configuration while a node was isolated.
  *
- * @param name of the way
- * @param asked by clients on both sides, in the order of their answers
- * @param partitionSeconds how long the node was cut off
+ * @param name the name of the configuration
+ * @param asked the requests of both sides, in response order
+ * @param partitionSeconds the duration of the partition
  */
 record CapResult(String name, List<RequestSample> asked, double partitionSeconds) {
     CapResult {
@@ -20,7 +20,7 @@ record CapResult(String name, List<RequestSample> asked, double partitionSeconds
         return one.seconds() >= 0 && one.seconds() < partitionSeconds;
     }
 
-    /** Of the requests while the node was cut off. */
+    /** Returns the percentage of one side's reads or writes during the partition that had this result. */
     double percent(RequestSample.Side side, boolean write, RequestSample.Answer answer) {
         List<RequestSample> some = asked.stream()
                 .filter(one -> isCut(one) && one.side() == side && one.write() == write)
@@ -29,7 +29,7 @@ record CapResult(String name, List<RequestSample> asked, double partitionSeconds
         return some.isEmpty() ? 0 : 100.0 * such / some.size();
     }
 
-    /** From the end of the partition until the last request that was refused or stale. */
+    /** Returns the time from the end of the partition until the last failed or stale request. */
     double healedSeconds() {
         return asked.stream()
                 .filter(one -> one.seconds() >= partitionSeconds
@@ -39,7 +39,7 @@ record CapResult(String name, List<RequestSample> asked, double partitionSeconds
                 .orElse(0);
     }
 
-    /** Keys of which both sides acknowledged a write of their own: one of the two values is gone afterwards. */
+    /** Counts the keys for which both sides acknowledged a write. One of the two values is discarded afterwards. */
     long conflicts() {
         Map<String, Integer> sides = new HashMap<>();
         asked.stream()

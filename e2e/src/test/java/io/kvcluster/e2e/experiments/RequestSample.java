@@ -3,8 +3,8 @@ package io.kvcluster.e2e.experiments;
 /**
  * One request of a client on one side of a partition.
  *
- * @param seconds since the partition began; negative before
- * @param key that was written or read
+ * @param seconds the start time relative to the beginning of the partition; may be negative
+ * @param key the key that was written or read
  */
 record RequestSample(Side side, boolean write, double seconds, Answer answer, String key) {
     enum Side {
@@ -18,7 +18,7 @@ record RequestSample(Side side, boolean write, double seconds, Answer answer, St
         }
     }
 
-    /** The better one first. */
+    /** Ordered from best to worst. */
     enum Answer {
         GIVEN("succeeded", "#009e73"),
         STALE("stale read", "#e69f00"),

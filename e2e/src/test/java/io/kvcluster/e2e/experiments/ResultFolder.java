@@ -6,7 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where an experiment writes its page and plots: {@code e2e.experiment.results}, else below {@code target}. */
+/**
+ * The folder for an experiment's page and plots: {@code e2e.experiment.results}, or {@code target/experiments} by
+ * default.
+ */
 final class ResultFolder {
     private final Path folder = Path.of(Settings.text("experiment.results").orElse("target/experiments"));
 

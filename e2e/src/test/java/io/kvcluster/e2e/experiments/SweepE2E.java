@@ -28,7 +28,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code make sweep}: a leader with followers that lag by chance, and what it costs and gives when more copies make a write. */
+/**
+ * {@code make sweep}: measures write latency and stale followers for each write quorum, with a single leader and random
+ * replication delays.
+ */
 @Scenario
 @Tag("experiment")
 final class SweepE2E {
@@ -100,7 +103,7 @@ final class SweepE2E {
         return cluster.status().map(KvClusterStatus::members).orElseThrow();
     }
 
-    /** All writes at once, each followed by a look at every follower. */
+    /** Sends all writes concurrently, and reads each key from every follower as soon as its write is acknowledged. */
     private void round(
             KvClient client,
             String name,

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** The page of a sweep: for people in a browser, and for the documents. */
+/** Formats the results of a sweep as HTML and Markdown. */
 final class SweepReport {
     private final String setting;
     private final String command;
     private final List<SweepStep> steps;
 
-    /** @param setting members, writes and delays in a sentence */
+    /** @param setting a description of the members, writes and delays */
     SweepReport(String setting, String command, List<SweepStep> steps) {
         this.setting = setting;
         this.command = command;

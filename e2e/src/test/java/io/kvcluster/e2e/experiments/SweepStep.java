@@ -3,14 +3,14 @@ package io.kvcluster.e2e.experiments;
 import java.util.List;
 
 /**
- * What was measured with one number of copies.
+ * The measurements for one write quorum.
  *
- * @param copies that make a write
- * @param asked writes
- * @param latencies of those that were acknowledged, in milliseconds, sorted
- * @param looks at followers, each right after the acknowledgement
- * @param stale looks that did not find the write
- * @param equalSeconds from the last acknowledgement until all members held the same
+ * @param copies the write quorum
+ * @param asked the number of writes sent
+ * @param latencies the sorted latencies of the acknowledged writes, in milliseconds
+ * @param looks the number of follower reads, each sent right after an acknowledgement
+ * @param stale the number of follower reads that missed the write
+ * @param equalSeconds the time from the last acknowledgement until all replicas were equal
  */
 record SweepStep(int copies, int asked, List<Double> latencies, int looks, int stale, double equalSeconds) {
     SweepStep {

@@ -12,7 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The numbers of one scenario: printed in one line, and written to {@code e2e.results} as JSON when that is given. */
+/**
+ * The measurements of one scenario. They are printed on one line, and written as JSON if {@code e2e.results} is set.
+ */
 public final class Results {
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 

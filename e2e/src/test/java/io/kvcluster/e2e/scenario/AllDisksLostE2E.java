@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every pod is given an empty disk at once, as a bad storage class or a wrong script does. Nobody is replaced and no new history is begun:
- * the old volumes may still be somewhere, and a cluster that forgot them would look healthy and be empty.
+ * Every pod gets an empty volume at the same time, as after a faulty storage class or script. The operator must neither
+ * replace members nor create a new ring: the old volumes may still exist, and a new cluster would look healthy but be
+ * empty.
  */
 @Scenario
 @Tag(Scenario.LENGTHY)
@@ -42,11 +43,11 @@ final class AllDisksLostE2E {
         List<String> stores = stores(cluster);
         try (RingWatch record = RingWatch.of(cluster)) {
             LostVolumes.lose(cluster, cluster.podNames());
-            await("the status says what holds it")
+            await("the status reports the blockers")
                     .atMost(target.patience())
                     .pollInterval(Cluster.POLL)
                     .until(() -> isHeld(cluster));
-            await("still held when replaceAfter is long over")
+            await("still blocked long after replaceAfter")
                     .during(REPLACE_AFTER.multipliedBy(2))
                     .atMost(REPLACE_AFTER.multipliedBy(3))
                     .pollInterval(Cluster.POLL)

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 record AuditLog(List<Request> requests) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** @param allowed by the rules of access; whether it was done is another matter: a check behind them answers 403 too */
+    /**
+     * @param allowed whether authorization allowed the request; the status code cannot show this, because admission
+     *     also returns 403
+     */
     record Request(String right, boolean allowed, String uri) {}
 
     static AuditLog of(Path file, String user) {
@@ -34,7 +37,7 @@ record AuditLog(List<Request> requests) {
         return new AuditLog(requests);
     }
 
-    /** As a rule grants it: {@code verb group/resource}. */
+    /** Formats a permission as {@code verb group/resource}. */
     static String right(String group, String resource, String verb) {
         return verb + " " + (group.isEmpty() ? "core" : group) + "/" + resource;
     }

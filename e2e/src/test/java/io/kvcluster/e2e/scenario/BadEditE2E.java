@@ -17,7 +17,7 @@ final class BadEditE2E {
         this.target = target;
     }
 
-    /** A pod template is the one thing that a schema cannot judge. */
+    /** The pod template is the only field that the CRD schema cannot validate. */
     @Test
     void anEditThatOnlyTheOperatorCanSeeIsWrongKeepsTheLastValidSpecRunning() {
         Cluster cluster = Cluster.shared(target);

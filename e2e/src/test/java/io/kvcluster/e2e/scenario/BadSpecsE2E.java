@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Every API server gives the verdicts of the table, and says the same sentences. */
+/** Every API server must accept and reject the specs of {@link SpecTable} as listed, with the same messages. */
 @Scenario
 final class BadSpecsE2E {
     private final Target target;
@@ -47,11 +47,11 @@ final class BadSpecsE2E {
                             .create());
             return;
         }
-        // It exists for real, so paused: the operator makes nothing of it.
+        // This object is really created, so it is paused to keep the operator from deploying it.
         String name = "table-" + Integer.toHexString(row.title().hashCode() & 0xffffff);
         Cluster.generic(target).resource(resource(name, row.before(), true)).create();
         try {
-            // A patch: an update would meet the operator's finalizer, as a conflict.
+            // Uses a patch, because an update would conflict with the operator adding its finalizer.
             GenericKubernetesResource after = resource(name, row.spec(), true);
             String replaceSpec = Serialization.asJson(
                     List.of(Map.of("op", "replace", "path", "/spec", "value", after.<Object>get("spec"))));

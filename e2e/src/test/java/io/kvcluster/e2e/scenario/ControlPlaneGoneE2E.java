@@ -46,7 +46,7 @@ final class ControlPlaneGoneE2E {
                 traffic.awaitAcknowledged(100, target.patience());
                 kill.set(FaultInterval.make(
                         "kill -9", () -> assertThat(target.kill9(victim.name())).isTrue()));
-                await(victim.name() + " is back, seen by all, with nobody to help")
+                await(victim.name() + " is ready and seen as up without the control plane")
                         .atMost(target.patience())
                         .pollInterval(Cluster.POLL)
                         .until(() -> victim.isReady() && nodes.stream().allMatch(NodeClient::seesAllUp));

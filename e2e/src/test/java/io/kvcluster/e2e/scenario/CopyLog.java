@@ -11,10 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The lines of a node's log about the copies that it received.
+ * The partition transfers recorded in a node's log.
  *
- * @param completed by partition, in which line the copy was said to be complete and durable
- * @param answered by partition, in which line the first read or version question was answered from it
+ * @param completed for each partition, the line that reports its transfer as complete and durable
+ * @param answered for each partition, the line that reports the first read or version query served from it
  */
 record CopyLog(Map<Integer, Integer> completed, Map<Integer, Integer> answered) {
     private static final Pattern COMPLETE =
@@ -47,7 +47,10 @@ record CopyLog(Map<Integer, Integer> completed, Map<Integer, Integer> answered) 
         }
     }
 
-    /** Each partition was copied completely; some answered since, and each of these only afterwards. */
+    /**
+     * Asserts that all transfers completed, that some partitions served reads, and that none served before its transfer
+     * completed.
+     */
     void assertProvedBeforeAnswering(int partitions) {
         assertThat(completed).hasSize(partitions);
         assertThat(answered).isNotEmpty();
@@ -58,7 +61,7 @@ record CopyLog(Map<Integer, Integer> completed, Map<Integer, Integer> answered) 
             }
         });
         assertThat(early)
-                .as("partitions that answered before their copy was complete")
+                .as("partitions that served reads before their transfer completed")
                 .isEmpty();
     }
 }

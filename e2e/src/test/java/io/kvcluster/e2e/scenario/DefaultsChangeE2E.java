@@ -19,11 +19,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Default level and conflict policy are the ring's: they change under load, on every node, and no process ends for it. */
+/**
+ * The default level and the conflict policy are stored in the ring, so they change on every node under load, without a
+ * restart.
+ */
 @Scenario
 @Tag(Scenario.LENGTHY)
 final class DefaultsChangeE2E {
-    /** So many keys that blind writes do not pile up to the limit of siblings. */
+    /** Uses enough keys that writes without a context do not reach the sibling limit. */
     private static final TrafficPlan LOAD =
             new TrafficPlan("defaults", 6, 600, Duration.ofMillis(50), Level.DEFAULT, Duration.ofSeconds(5), 50, 5);
 
@@ -58,7 +61,7 @@ final class DefaultsChangeE2E {
             assertThat(levelOfAReadThatNamesNone()).containsOnly("all");
             assertThat(valuesAfterTwoWritesThatSawTheSame("after")).isEqualTo(1);
             assertThat(siblingsOf("siblings"))
-                    .as("what was kept beside each other is one value again")
+                    .as("existing siblings resolve to one value")
                     .isEqualTo(1);
 
             traffic.awaitMore(100, target.patience());
@@ -76,7 +79,7 @@ final class DefaultsChangeE2E {
                     .publish();
             assertThat(report.failures()).isEmpty();
             assertThat(report.acknowledged())
-                    .as("a run that shows little proves little")
+                    .as("minimum load for a meaningful run")
                     .isGreaterThanOrEqualTo(300);
         }
         assertThat(cluster.incarnations()).isEqualTo(pods);

@@ -34,7 +34,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Evictions and requested restarts never take a quorum. */
+/** Evictions and requested restarts never cause a loss of quorum. */
 @Scenario
 @Tag(Scenario.LENGTHY)
 final class DisruptionsE2E {

@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The command {@code kv}, or an example of the Java client, as a process of its own. */
+/** Runs {@code kv} or a Java client example in a separate process. */
 final class KvCommand {
     private static final int PART_BYTES = 8_192;
 
@@ -39,7 +39,7 @@ final class KvCommand {
         return start(kv, arguments[0]);
     }
 
-    /** A program of the Java client's examples, from its source. */
+    /** Runs a Java client example from its source file. */
     static KvCommand example(Cluster cluster, String name) {
         ProcessBuilder example = java("../examples/java-client/src/main/java/example/" + name + ".java");
         example.environment()
@@ -70,7 +70,10 @@ final class KvCommand {
         }
     }
 
-    /** Gives it these bytes of a file to read from its standard input, after those given before. Does not wait until it has read them. */
+    /**
+     * Asynchronously appends a byte range of the file to the standard input of the process, and closes it if {@code
+     * last} is set.
+     */
     void feed(Path file, long from, long to, boolean last) {
         feeder.execute(() -> {
             try (InputStream in = Files.newInputStream(file)) {
@@ -86,7 +89,7 @@ final class KvCommand {
                     toProcess.close();
                 }
             } catch (IOException ended) {
-                // Its exit code and output tell why.
+                // The exit code and output of the process show the cause.
                 kill();
             }
         });
@@ -96,7 +99,7 @@ final class KvCommand {
         return process.isAlive();
     }
 
-    /** @return its exit code */
+    /** Waits for the process and returns its exit code. */
     int await(long seconds) throws InterruptedException {
         if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
             process.destroyForcibly();

@@ -4,7 +4,7 @@ import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Operation;
 import org.jspecify.annotations.Nullable;
 
-/** Of all operations that the status told of while it was looked at, the one with the most to copy. */
+/** Tracks the operation with the most bytes to transfer among the observed statuses. */
 final class LargestOperation {
     private volatile @Nullable Operation largest;
 
@@ -16,13 +16,13 @@ final class LargestOperation {
         }
     }
 
-    /** 0 when none was seen. */
+    /** Returns the number of replica transfers, or 0 if no operation was observed. */
     int copies() {
         Operation seen = largest;
         return seen == null ? 0 : seen.copiesTotal();
     }
 
-    /** About; 0 when none was seen. */
+    /** Returns the estimated bytes to transfer, or 0 if no operation was observed. */
     long bytes() {
         Operation seen = largest;
         return seen == null ? 0 : seen.bytesTotal();

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The pod of a member goes, its claim and its data with it: the others give the copies back, and the new store does not count before. */
+/**
+ * A member's pod and PVC are deleted. The new store is filled from the other replicas, and must not serve a partition
+ * before its transfer completes.
+ */
 @Scenario
 final class LostDiskE2E {
     private static final Duration LIMIT = Duration.ofMinutes(6);
@@ -47,7 +50,7 @@ final class LostDiskE2E {
             traffic.awaitMore(200, target.patience());
             FaultInterval loss = FaultInterval.make(
                     "loss of the disk of " + victim, () -> LostVolumes.lose(cluster, List.of(victim)));
-            await("the copies of " + victim)
+            await("the restored replicas of " + victim)
                     .atMost(LIMIT)
                     .pollInterval(Cluster.POLL)
                     .until(() -> cluster.status()

@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Deletes claims with the data on their volumes; the pods come back on empty ones. */
+/** Deletes PVCs and their data, so that the pods restart on empty volumes. */
 final class LostVolumes {
     private LostVolumes() {}
 
-    /** All at once. The claims first, or the StatefulSet would start the new pods on them. Returns when the new pods' processes run. */
+    /**
+     * Deletes all victims together and waits until their new containers run. The PVCs are deleted first, or the
+     * StatefulSet would reuse them.
+     */
     static void lose(Cluster cluster, List<String> victims) {
         Target target = cluster.target();
         Map<String, String> uids = victims.stream()
@@ -28,7 +31,7 @@ final class LostVolumes {
                 .withName(pod)
                 .withGracePeriod(1)
                 .delete());
-        await("other pods " + victims)
+        await("recreated pods " + victims)
                 .atMost(target.patience())
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> victims.stream()

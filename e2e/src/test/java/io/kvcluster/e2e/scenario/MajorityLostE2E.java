@@ -166,7 +166,7 @@ final class MajorityLostE2E {
         assertThat(cluster.nodes()).anyMatch(node -> node.get(DELETED, STRONG).status() == 404);
     }
 
-    /** They reject unknown fields and verify the hash. */
+    /** Earlier clients reject unknown fields and verify the hash. */
     private void assertRingIsReadableByEarlierClients(Cluster cluster) {
         NodeClient node = cluster.nodes().getFirst();
         assertThat(ring(node.ask("/ring")).table().hasRecovery()).isFalse();

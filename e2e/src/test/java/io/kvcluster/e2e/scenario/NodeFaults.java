@@ -8,7 +8,7 @@ import io.kvcluster.e2e.testbed.Target;
 import io.kvcluster.e2e.traffic.FaultInterval;
 import java.time.Duration;
 
-/** What is done to nodes while a history is recorded. */
+/** Injects node faults and returns their intervals. */
 record NodeFaults(Target target) {
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
@@ -28,7 +28,7 @@ record NodeFaults(Target target) {
         });
     }
 
-    /** The length of a fault, and the quiet between two, are what is being tested, not a wait for something. */
+    /** Sleeps. Use it only for the duration of a fault or the gap between faults, never to wait for a condition. */
     static void letPass(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         await("time passes")

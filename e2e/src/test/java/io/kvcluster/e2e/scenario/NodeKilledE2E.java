@@ -40,14 +40,17 @@ final class NodeKilledE2E {
     private static final Duration NOTICED = Duration.ofSeconds(1);
     private static final Duration UP_SEEN = Duration.ofSeconds(2);
     private static final Duration FIRST_SUCCESS = Duration.ofSeconds(1);
-    /** Until a client's event loop has read that its connections ended. What it sends before is in flight too. */
+    /**
+     * The time for a client's event loop to notice closed connections. Requests sent before that also count as in
+     * flight.
+     */
     private static final Duration HEARD = Duration.ofMillis(100);
 
     private static final Duration STARVED = Duration.ofSeconds(30);
     private static final int OPERATIONS = 120;
-    /** Many to each partition: that of every primary is among them. */
+    /** Enough keys to cover every partition, and therefore every primary. */
     private static final int EVERY_KEY = 512;
-    /** That the client may hold to one node. */
+    /** The maximum number of connections from the client to one node. */
     private static final int CONNECTIONS = 3;
 
     private final Target target;
@@ -91,7 +94,10 @@ final class NodeKilledE2E {
         }
     }
 
-    /** The node stays down because each new process is killed, until the kubelet's back-off is long enough to be seen. */
+    /**
+     * Keeps the node down by killing each new process, until the kubelet's back-off is long enough for the status to
+     * report it.
+     */
     @Test
     @Tag(Scenario.LENGTHY)
     void theStatusTellsThatANodeIsDownAndThatItIsUpSoonAfterTheTruth() {
@@ -117,7 +123,7 @@ final class NodeKilledE2E {
                             .anyMatch(member -> member.name().equals(victim) && !member.live());
                 });
         Duration downSeen = Duration.ofNanos(System.nanoTime() - killed);
-        // Of that very status: by now the node may be back.
+        // Uses the captured status, because the node may have restarted by now.
         assertThat(shown.get().conditions())
                 .extracting(condition -> condition.getType() + "=" + condition.getStatus())
                 .contains("Degraded=True", "Available=True");
@@ -144,9 +150,9 @@ final class NodeKilledE2E {
     }
 
     /**
-     * Puts every key, all at the same time, until each is acknowledged. A put is repeated only when a connection ended under it.
+     * Puts all keys concurrently and asserts that each is acknowledged. A put is retried only if its connection closed.
      *
-     * @return when the last one was, on the clock of the history
+     * @return the completion time, as {@link System#nanoTime}
      */
     private static Duration putEveryKey(KvClient client) {
         RequestOptions quorum = RequestOptions.DEFAULT
@@ -175,7 +181,7 @@ final class NodeKilledE2E {
                 && reason.equals(ClientReason.NO_ANSWER.name());
     }
 
-    /** On a machine that others keep busy. */
+    /** Scales a time limit by the measured slowdown. */
     private static Duration times(double slower, Duration limit) {
         return Duration.ofNanos((long) (slower * limit.toNanos()));
     }

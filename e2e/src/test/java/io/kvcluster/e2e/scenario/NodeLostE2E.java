@@ -23,7 +23,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A machine goes and does not come back for long: its partitions move to others, without hands. When it returns it joins anew. */
+/**
+ * A machine is down for longer than {@code replaceAfter}, so its partitions move to other members automatically. When
+ * it returns, its node joins as a new member.
+ */
 @Scenario
 @Tag(Ability.NEEDS_NODE_LOSS)
 @Tag(Scenario.LENGTHY)
@@ -54,7 +57,7 @@ final class NodeLostE2E {
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("silent"))) {
             traffic.awaitMore(200, target.patience());
             FaultInterval loss = FaultInterval.make("loss of the machine of " + victim, () -> target.killNode(victim));
-            await("full copies without " + victim)
+            await("full replication without " + victim)
                     .atMost(LIMIT)
                     .pollInterval(Cluster.POLL)
                     .until(() -> cluster.status()
@@ -64,7 +67,7 @@ final class NodeLostE2E {
                             })
                             .isPresent());
             Duration restored = Duration.ofNanos(System.nanoTime() - loss.toNanos());
-            await("the event that tells what it took")
+            await("the ReplaceDone event with the transfer rate")
                     .atMost(target.patience())
                     .pollInterval(Cluster.POLL)
                     .until(() -> cluster.events("ReplaceDone").stream().anyMatch(note -> note.contains(" s per GiB")));

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One node is cut off from the other two. Clients may still reach it, and its answers to them are checked here. Where the partition
- * cuts off the whole machine, no client reaches it, which is a valid result too.
+ * One node is isolated from the other two. If clients can still reach it, its responses are checked. A target may also
+ * isolate the whole machine from the clients, which is equally valid.
  */
 @Scenario
 @Tag(Ability.NEEDS_PARTITION)
@@ -41,7 +41,7 @@ final class NodePartitionedE2E {
 
     @Test
     void oneNodeCutOffByAPartitionServesNoQuorumWhileTheMajorityDoes() {
-        // Proves itself on the known-bad histories, or throws.
+        // Throws if the checker accepts a known-bad history.
         HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = Cluster.shared(target);
         List<NodeClient> nodes = cluster.nodes();
@@ -110,7 +110,7 @@ final class NodePartitionedE2E {
             assertThat(lonely.get("partition", "consistency=quorum").reason()).isEqualTo("NOT_ENOUGH_REPLICAS");
             assertThat(lonely.get("partition", "consistency=local").value()).isEqualTo("before");
         } catch (UncheckedIOException unreachable) {
-            // The whole machine is cut off, from us too.
+            // The whole machine is isolated, including from this test.
             assertThat(target.name()).as("%s", unreachable).isNotEqualTo("local");
         }
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.e2e.traffic.FaultInterval;
 import io.kvcluster.e2e.traffic.TrafficReport;
 
-/** The allowed cost of a fault: operations that were in flight when it was made. */
+/** Asserts that a fault failed only the operations that were in flight when it was injected. */
 final class OperationsInFlight {
     /** One for each client of {@link io.kvcluster.e2e.traffic.TrafficPlan#steady}. */
     private static final int MOST = 6;

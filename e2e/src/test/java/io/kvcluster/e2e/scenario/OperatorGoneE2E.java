@@ -33,7 +33,7 @@ final class OperatorGoneE2E {
                             .status())
                     .isEqualTo(200);
         }
-        // Something for the new one to do shows that it is at work.
+        // A spec change proves that the restarted operator reconciles.
         cluster.patchSpec("{\"healing\": {\"downAfter\": \"6s\"}}");
         target.startOperator();
         cluster.awaitSettled();
@@ -43,7 +43,6 @@ final class OperatorGoneE2E {
         cluster.awaitSettled();
     }
 
-    /** The operator dies half-way through a change; the next one finishes it. */
     @Test
     void anOperatorStoppedInTheMiddleOfARolloutIsTakenUpByTheNext() {
         Cluster cluster = Cluster.shared(target);

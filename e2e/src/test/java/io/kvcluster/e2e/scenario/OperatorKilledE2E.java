@@ -30,12 +30,15 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The operator is killed again and again while members come, go and are replaced. The end is the same, and each ring is written once. */
+/**
+ * The operator is killed repeatedly while members are added, removed and replaced. Each change must still complete, and
+ * each epoch must be written once.
+ */
 @Scenario
 @Tag(Ability.NEEDS_KILL_OPERATOR)
 final class OperatorKilledE2E {
     private static final Duration LIMIT = Duration.ofMinutes(8);
-    /** More where a new operator waits longer than that for the lease of the one before and for its turn of the processor. */
+    /** The interval between kills. Increase it if a new operator needs longer to start and acquire the lease. */
     private static final long EVERY_SECONDS = Settings.number("operator.killed.seconds", 20);
 
     private final Target target;
@@ -51,16 +54,16 @@ final class OperatorKilledE2E {
         cluster.awaitSettled();
         Map<String, String> before = cluster.incarnations();
         whileItIsKilled(cluster, "scaling", 3, () -> {
-            // One round may be over before the third kill.
+            // A single round may finish before the third kill.
             for (int round = 0; round < 2; round++) {
                 scale(cluster, 6);
                 scale(cluster, 3);
             }
             return Optional.empty();
         });
-        assertThat(cluster.incarnations()).as("no pod noticed").isEqualTo(before);
-        // One a pass, after the pod is gone: the last may be left when the members are as asked.
-        await("the claims of those who left are deleted")
+        assertThat(cluster.incarnations()).as("no pod restarted").isEqualTo(before);
+        // Each reconciliation deletes one PVC whose pod is gone, so the last may outlive the scale-down.
+        await("the PVCs of the removed members are deleted")
                 .atMost(LIMIT)
                 .pollInterval(Cluster.POLL)
                 .until(() -> cluster.claims().size() == 3);
@@ -109,8 +112,8 @@ final class OperatorKilledE2E {
     }
 
     /**
-     * @param leastKills how often it must have been killed until the cluster was settled again, or nothing was shown
-     * @param change returns the fault that may fail operations in flight, if there is one
+     * @param leastKills the minimum number of kills during the change for the test to be meaningful
+     * @param change performs the change, and returns the fault that may fail operations in flight, if any
      */
     private void whileItIsKilled(
             Cluster cluster, String what, int leastKills, Supplier<Optional<FaultInterval>> change) {
@@ -148,7 +151,7 @@ final class OperatorKilledE2E {
             assertThat(kills.get()).isGreaterThanOrEqualTo(leastKills);
             assertThat(record.writtenTwice()).isEmpty();
             assertThat(epochs)
-                    .as("one after the other, none left out")
+                    .as("consecutive epochs")
                     .containsExactlyElementsOf(LongStream.rangeClosed(epochs.getFirst(), epochs.getLast())
                             .boxed()
                             .toList());

@@ -18,12 +18,15 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs last: compares the operator's requests in the other scenarios, from the API server's audit log, with its rights. */
+/** Runs last, and compares the operator's requests in the API server's audit log with its RBAC permissions. */
 @Scenario
 @Tag(Ability.NEEDS_READ_AUDIT_LOG)
 @Order(Integer.MAX_VALUE)
 final class OperatorRightsE2E {
-    /** Rights that are asked for without a request of that verb: by apply, by the guard of owner references, by JOSDK's look at its own. */
+    /**
+     * Permissions that are needed although no request with that verb is logged: for server-side apply, owner reference
+     * admission and JOSDK's own permission check.
+     */
     private static final Set<String> NEEDED_UNSEEN = Set.of(
             "create apps/statefulsets",
             "create core/serviceaccounts",

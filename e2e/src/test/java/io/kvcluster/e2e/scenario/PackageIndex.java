@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 
-/** A file of the shape of a Debian package index, for machines that have none: a few fields, long dependencies, the odd huge one. */
+/** Generates a synthetic Debian package index, with long dependency lists and an occasional very large record. */
 final class PackageIndex {
     private static final int HUGE_EVERY = 200;
     private static final int HUGE_LINES = 600;

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real input, with the command that users have. {@code e2e.import.file} names the index of this machine; without it a smaller
- * one of the same shape is made.
+ * Imports a Debian package index with {@code kv import}. {@code e2e.import.file} names a real index; the default is a
+ * smaller synthetic one.
  */
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
@@ -61,7 +61,7 @@ final class PackageIndexImportE2E {
                 Integer.toString(concurrency),
                 "-");
         try {
-            // It gets its input in parts, so that it is at work when the node is killed, however fast it is.
+            // The input is fed in parts, so that the import is still running at each kill, however fast it is.
             long part = size(input) / (KILLS + 1);
             for (int kill = 1; kill <= KILLS; kill++) {
                 long before = lines(acked);

@@ -59,7 +59,7 @@ final class PodDeletedE2E {
         assertThat(after.storeId()).isEqualTo(before.storeId());
         assertThat(after.ownedPartitions()).isEqualTo(before.ownedPartitions());
         assertThat(cluster.status().orElseThrow().ring().epoch()).isEqualTo(1);
-        // Level local asks this one disk.
+        // Level local reads only this node's store.
         NodeClient back = cluster.node(name);
         for (int i = 0; i < KEYS; i++) {
             assertThat(back.get("kept-" + i, "consistency=local").value()).isEqualTo("value " + i);

@@ -42,7 +42,10 @@ final class PreloadedKeys {
         }
     }
 
-    /** Every key is on every replica, and so is the newest acknowledged write of each key that was written meanwhile. */
+    /**
+     * Asserts that reads at level all find every preloaded key, and the newest acknowledged write of each key in {@code
+     * newest}.
+     */
     static void assertHeld(Cluster cluster, Map<String, Acknowledged> newest) {
         Queue<String> lost = new ConcurrentLinkedQueue<>();
         RequestOptions all = RequestOptions.DEFAULT.at(Level.ALL).within(Duration.ofSeconds(10));
@@ -68,7 +71,7 @@ final class PreloadedKeys {
         return IntStream.range(0, KEYS).mapToObj(i -> ByteString.copyFromUtf8("filled-" + i));
     }
 
-    /** Several at a time: the filling is not part of the measurement. */
+    /** Runs the action concurrently to save time. It is not part of any measurement. */
     private static <T> void forEach(Stream<T> items, Consumer<T> action) {
         try (ExecutorService threads =
                 Executors.newFixedThreadPool(AT_A_TIME, Thread.ofVirtual().factory())) {

@@ -45,7 +45,10 @@ final class ReadsAndWritesE2E {
         nodes = cluster.nodes();
     }
 
-    /** Weak levels answer before all replicas have the write; they all get it at once, so it is soon everywhere. */
+    /**
+     * Weak levels respond before all replicas have the write. It is sent to all of them immediately, so it soon arrives
+     * everywhere.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"local", "one", "eventual", "quorum", "all"})
     void aValuePutThroughAnyNodeIsReadThroughEveryNodeAtTheSameLevel(String level) {
@@ -58,7 +61,8 @@ final class ReadsAndWritesE2E {
             assertThat(put.json().path("consistency").asText()).isEqualTo(level);
             boolean strong = level.equals("quorum") || level.equals("all");
             for (NodeClient reader : nodes) {
-                // A weak level may answer from a replica that has it, and the next time from one that has not.
+                // At a weak level, a second read may use a replica that lacks the write, so keep the first successful
+                // response.
                 NodeClient.Answer got = strong || reader.equals(writer)
                         ? reader.get(key, parameters)
                         : await(key + " at " + reader.name())

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The objects that a deleted KvCluster leaves. */
+/** Checks which objects remain after a KvCluster is deleted. */
 @Scenario
 @Tag(Scenario.LENGTHY)
 final class ReclaimE2E {
@@ -51,7 +51,8 @@ final class ReclaimE2E {
                 .allSatisfy(claim -> assertThat(claim.getMetadata().getLabels())
                         .containsEntry("kvcluster.io/cluster-id", clusterId));
 
-        // Described with other partitions than its data has: it serves all the same, and says so.
+        // The partition count differs from that of the retained data. The cluster must still serve, and report the
+        // mismatch.
         cluster.apply(spec.with("partitions", 128).with("storage", Map.of("size", "256Mi", "reclaim", "Delete")));
         cluster.awaitStatus(
                 "serving, and telling which spec fits",
@@ -79,7 +80,7 @@ final class ReclaimE2E {
         awaitLeft(cluster.name());
     }
 
-    /** The garbage collector needs a moment. */
+    /** Waits, because Kubernetes garbage collection is asynchronous. */
     private void awaitLeft(String cluster, String... objects) {
         await("only " + List.of(objects) + " left of " + cluster)
                 .atMost(target.patience())

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Twelve clients on sixty-four keys at level quorum while nodes are killed and paused in turn. A run that shows little proves
- * little, so it also states what it has shown. {@code e2e.history.seconds} makes it longer.
+ * Twelve clients use 64 keys at level quorum while nodes are alternately killed and paused. The test also reports its
+ * load and faults, to show its coverage. {@code e2e.history.seconds} sets the duration.
  */
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
@@ -45,7 +45,7 @@ final class RegisterHistoryE2E {
 
     @Test
     void whatClientsSeeAtQuorumIsLinearizableWhileNodesAreKilledAndPaused() {
-        // Proves itself on the known-bad histories, or throws.
+        // Throws if the checker accepts a known-bad history.
         HistoryChecker judge = HistoryChecker.linearizable();
         Cluster cluster = Cluster.shared(target);
         List<String> pods = cluster.podNames();

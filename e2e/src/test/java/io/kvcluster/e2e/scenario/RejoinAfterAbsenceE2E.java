@@ -37,14 +37,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node is stopped, many keys are written, the node comes back. {@code e2e.absence.seconds} says how long it is away, and
- * {@code e2e.absence.base} how many keys it has before; more than about four minutes at the usual rate is too much for hints.
+ * A node is stopped, misses many writes and restarts. {@code e2e.absence.seconds} sets the outage duration and {@code
+ * e2e.absence.base} the initial key count. At the default rate, an outage of more than about four minutes exceeds the
+ * hint capacity.
  */
 @Scenario
 @Tag(Scenario.LENGTHY)
 final class RejoinAfterAbsenceE2E {
     private static final int VALUE_BYTES = 1_024;
-    /** Keys a second, each written once. */
+    /** Keys written per second. Each is written once. */
     private static final long RATE = Settings.number("absence.rate", 400) / Settings.slowness();
 
     private static final int AT_ONCE = 64;
@@ -70,7 +71,7 @@ final class RejoinAfterAbsenceE2E {
             write(client, keys("base-", 0, base), Long.MAX_VALUE);
             awaitEqual(client, 3);
 
-            // The operator lets go, so that a set of no pods is nothing to mend.
+            // Pause the operator, so that it does not undo scaling the StatefulSet to zero.
             cluster.patchSpec("{\"paused\":true}");
             StatefulSet set = setOf(cluster, cluster.podNames().getLast());
             String away = cluster.podNames().getLast();
@@ -80,7 +81,8 @@ final class RejoinAfterAbsenceE2E {
                     .pollInterval(Cluster.POLL)
                     .until(() -> cluster.pod(away).isEmpty());
 
-            // A fifth of the writes replaces values that the node has, the rest is new; a key is written once.
+            // Up to a fifth of the writes overwrite keys that the node has, and the rest create keys. Each key is
+            // written once.
             int missed = Math.toIntExact(RATE * absenceSeconds);
             int replaced = Math.min(missed / 5, base / 5);
             List<String> keys = new ArrayList<>(keys("base-", 0, replaced));
@@ -142,7 +144,10 @@ final class RejoinAfterAbsenceE2E {
         return ByteString.copyFrom(value);
     }
 
-    /** Writes each key once, so many a second, and returns the bytes of keys and values; every write must be acknowledged. */
+    /**
+     * Writes each key once at {@code rate} keys per second, and returns the total bytes of keys and values. Every write
+     * must be acknowledged.
+     */
     private static long write(KvClient client, List<String> keys, long rate) throws InterruptedException {
         Semaphore room = new Semaphore(AT_ONCE);
         AtomicReference<String> problem = new AtomicReference<>();
@@ -166,7 +171,7 @@ final class RejoinAfterAbsenceE2E {
         return bytes;
     }
 
-    /** The same value again is the same write for this purpose: while a node goes away some end unknown. */
+    /** Retries, because some outcomes are unknown while a node stops. Writing the same value again is harmless here. */
     private static CompletableFuture<WriteOutcome> put(KvClient client, String key, int tries) {
         return client.putAsync(ByteString.copyFromUtf8(key), value(key), EVENTUAL)
                 .thenCompose(outcome -> outcome instanceof WriteOutcome.Applied || tries == 1
@@ -201,7 +206,7 @@ final class RejoinAfterAbsenceE2E {
         return looks;
     }
 
-    /** So many nodes tell the same root of every partition. */
+    /** Waits until {@code nodes} replicas report the same Merkle root for every partition. */
     private void awaitEqual(KvClient client, int nodes) {
         await("equal replicas")
                 .atMost(target.patience().plusSeconds(absenceSeconds))
@@ -246,7 +251,7 @@ final class RejoinAfterAbsenceE2E {
                 .getStoreId();
     }
 
-    /** Equal trees could be equally wrong. */
+    /** Checks a sample of the values, because equal Merkle trees could all be wrong. */
     private static void assertThatItHas(KvClient client, String storeId, List<String> keys) {
         RequestOptions local = RequestOptions.DEFAULT.at(Level.LOCAL).within(Duration.ofSeconds(10));
         int step = Math.max(1, keys.size() / SAMPLES);

@@ -2,11 +2,11 @@ package io.kvcluster.e2e.scenario;
 
 import io.kvcluster.crd.KvClusterStatus;
 
-/** When a lost store is made up for, as the status tells it. */
+/** Predicates on the status that detect when the replacement of a lost store is complete. */
 final class Replacement {
     private Replacement() {}
 
-    /** Another store has taken its place in the pod, and nothing is under way any more. */
+    /** Returns true if a new store in the same pod has replaced the lost one and no operation is in progress. */
     static boolean withAnotherStore(KvClusterStatus status, String pod, String lost) {
         return status.operation() == null
                 && status.ring().underReplicatedPartitions() == 0
@@ -16,7 +16,10 @@ final class Replacement {
                                 && member.state().equals("NORMAL"));
     }
 
-    /** It is no member any more, and nothing lacks a copy. */
+    /**
+     * Returns true if the lost store is neither NORMAL nor REPLACED in the status, and every partition is fully
+     * replicated.
+     */
     static boolean without(KvClusterStatus status, String lost) {
         return status.ring().underReplicatedPartitions() == 0
                 && status.members().stream()

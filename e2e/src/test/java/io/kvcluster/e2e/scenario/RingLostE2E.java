@@ -19,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The ring's ConfigMap is deleted, and set back to an older one, while settled and in the middle of moves. */
+/** The ring's ConfigMap is deleted and rolled back to an older version, both in a settled cluster and during moves. */
 @Scenario
 @Tag(Scenario.LENGTHY)
 final class RingLostE2E {
@@ -63,7 +63,7 @@ final class RingLostE2E {
             assertThat(record.forks()).isEmpty();
             assertThat(record.versions())
                     .extracting(RingWatch.Version::epoch)
-                    .as("every epoch is there")
+                    .as("the first and the last epoch were recorded")
                     .contains(1L, epoch);
         }
         cluster.delete();
@@ -99,7 +99,7 @@ final class RingLostE2E {
                 .delete();
     }
 
-    /** As the restore of a backup does, whatever the operator writes at the same time. */
+    /** Overwrites the ConfigMap regardless of concurrent operator writes, as restoring a backup would. */
     private void setBack(Cluster cluster, ConfigMap old) {
         target.client()
                 .configMaps()

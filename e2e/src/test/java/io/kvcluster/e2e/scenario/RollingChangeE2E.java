@@ -27,7 +27,7 @@ final class RollingChangeE2E {
         this.target = target;
     }
 
-    /** An orderly restart drains the operations in flight: nothing fails at all. */
+    /** A graceful restart drains the operations in flight, so none may fail. */
     @Test
     void aChangedTemplateReplacesThePodsOneAtATimeAndNoOperationFails() {
         Cluster cluster = Cluster.shared(target);
@@ -66,7 +66,7 @@ final class RollingChangeE2E {
                     .satisfies(after -> assertThat(after.values()).doesNotContainAnyElementsOf(before.values()));
             assertThat(report.failures()).isEmpty();
         }
-        // The shared cluster keeps the annotation: taking it away would be another round.
+        // The shared cluster keeps the annotation, because removing it would cause another rollout.
         cluster.awaitSettled();
     }
 }

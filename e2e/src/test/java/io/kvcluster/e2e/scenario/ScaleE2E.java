@@ -20,7 +20,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members come and go under load: no operation fails, nothing that was acknowledged is lost, nothing stale is read at quorum. */
+/**
+ * Members are added and removed under load. No operation may fail, no acknowledged write may be lost, and no quorum
+ * read may be stale.
+ */
 @Scenario
 final class ScaleE2E {
     private static final Duration LIMIT = Duration.ofMinutes(6);
@@ -31,7 +34,7 @@ final class ScaleE2E {
         this.target = target;
     }
 
-    /** How one way went. */
+    /** The measurements of one scale-up or scale-down. */
     private record ScaleResult(Duration taken, int copies, long bytes, long epochs) {}
 
     @Test
@@ -43,7 +46,9 @@ final class ScaleE2E {
         try (Traffic traffic = Traffic.start(cluster, TrafficPlan.steady("scaled"))) {
             traffic.awaitMore(100, target.patience());
             ScaleResult up = scale(cluster, 6);
-            assertThat(cluster.incarnations()).as("nobody restarts for it").containsAllEntriesOf(before);
+            assertThat(cluster.incarnations())
+                    .as("no pod restarts during the scale-up")
+                    .containsAllEntriesOf(before);
             traffic.awaitMore(100, target.patience());
             ScaleResult down = scale(cluster, 3);
             traffic.awaitMore(100, target.patience());
@@ -106,7 +111,7 @@ final class ScaleE2E {
         cluster.delete();
     }
 
-    /** Two copies, then three again, and other quorums on the way. */
+    /** Changes the replication factor to 2, then back to 3 with different quorums. */
     @Test
     @Tag(Scenario.LENGTHY)
     void copiesAndQuorumsChangeUnderLoad() {
@@ -136,7 +141,7 @@ final class ScaleE2E {
         return cluster;
     }
 
-    /** Through the scale subresource, as {@code kubectl scale}. */
+    /** Scales through the scale subresource, like {@code kubectl scale}. */
     private ScaleResult scale(Cluster cluster, int members) {
         long epoch = cluster.status().orElseThrow().ring().epoch();
         LargestOperation largest = new LargestOperation();

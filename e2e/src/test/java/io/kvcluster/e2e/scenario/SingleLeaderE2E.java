@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One member takes all writes. {@code e2e.led.seconds} makes the time longer in which leaders are killed, {@code e2e.modes.seconds} that in which
- * mode and quorums change.
+ * Tests single-leader mode. {@code e2e.led.seconds} sets the duration of the leader kills, and {@code
+ * e2e.modes.seconds} that of the mode and quorum changes.
  */
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
@@ -45,14 +45,14 @@ import org.junit.jupiter.api.Test;
 final class SingleLeaderE2E {
     private static final long KILLING_SECONDS = Settings.number("led.seconds", 15);
     private static final long CHANGING_SECONDS = Settings.number("modes.seconds", 20);
-    /** At least: of fewer there is no middle. */
+    /** The minimum number of kills for a meaningful median. */
     private static final int KILLS = 3;
 
     private static final Duration QUIET = Duration.ofSeconds(2);
     private static final Duration FAIL_OVER = Duration.ofSeconds(1);
     private static final int KEYS = 128;
 
-    /** What a cluster in use becomes, one after the other. */
+    /** The spec patches that are applied in a cycle under load. */
     private static final List<String> CHANGES = List.of(
             "{\"mode\": \"SingleLeader\"}",
             "{\"quorums\": {\"write\": 3}}",
@@ -128,7 +128,7 @@ final class SingleLeaderE2E {
     }
 
     private void refusals(Cluster cluster) {
-        await("one member leads all")
+        await("all nodes report the same leader")
                 .atMost(target.patience())
                 .pollInterval(Cluster.POLL)
                 .until(() -> cluster.nodes().stream()
@@ -138,7 +138,7 @@ final class SingleLeaderE2E {
                                 .asText()
                                 .equals(leader(cluster))));
         String leader = leader(cluster);
-        await("it leads the key's partition too")
+        await("the leader accepts a write")
                 .atMost(target.patience())
                 .pollInterval(Cluster.POLL)
                 .until(() -> cluster.node(leader).put("a", "1", "").status() == 200);
@@ -156,7 +156,7 @@ final class SingleLeaderE2E {
         }
     }
 
-    /** When the last of them succeeded, of {@link System#nanoTime}. Keys of every partition are among them. */
+    /** Puts keys of every partition, and returns the completion time as {@link System#nanoTime}. */
     private static Duration putEveryKey(KvClient client) {
         RequestOptions patient = RequestOptions.DEFAULT.within(Duration.ofSeconds(10));
         List<CompletableFuture<WriteOutcome>> puts = IntStream.range(0, KEYS)

@@ -34,7 +34,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Level strong: its forms, and what clients see of it while leaders are killed and paused. {@code e2e.strong.seconds} makes it longer. */
+/**
+ * Tests level strong: conditional writes, the Java examples, and linearizability while leaders are killed and paused.
+ * {@code e2e.strong.seconds} sets the duration.
+ */
 @Scenario
 @Tag(Ability.NEEDS_KILL_9)
 @Tag(Ability.NEEDS_PAUSE)
@@ -83,11 +86,11 @@ final class StrongE2E {
             assertThat(read.value()).as("%s", read).isEqualTo("ada");
         }
         assertThat(nodes.getLast().put("seat", "eve", "consistency=quorum").status())
-                .as("a weaker write of a key that a group decides on")
+                .as("a quorum write of a Raft-owned key")
                 .isEqualTo(200);
         assertThat(nodes.getFirst().get("seat", "consistency=strong").value()).isEqualTo("eve");
         assertThat(nodes.getFirst().put("seat", "ada", "if-version=" + version).status())
-                .as("the weaker write counts")
+                .as("the quorum write changed the version")
                 .isEqualTo(412);
         assertThat(nodes.getFirst().delete("seat", "consistency=strong").status())
                 .isEqualTo(200);
@@ -95,7 +98,7 @@ final class StrongE2E {
         assertThat(leaderOf("seat")).isIn(cluster.podNames());
     }
 
-    /** Two that count at once lose no step. */
+    /** Two concurrent Counter programs must not lose an increment. */
     private void javaExamples() throws InterruptedException {
         List<KvCommand> programs = Stream.of("Greeting", "Counter", "Counter")
                 .map(name -> KvCommand.example(cluster, name))
@@ -170,7 +173,9 @@ final class StrongE2E {
         CheckResults judgement = judge.check(report.history());
         assertThat(judgement.passed()).as("%s", judgement).isTrue();
         assertThat(counted.wrong()).isEmpty();
-        assertThat(counted.steps()).as("a run that shows little proves little").isGreaterThan(100);
+        assertThat(counted.steps())
+                .as("minimum increments for a meaningful run")
+                .isGreaterThan(100);
         assertThat(faults).hasSizeGreaterThanOrEqualTo(2);
         assertThat(report.rateOutside(faults, Duration.ZERO)).isPositive();
         Timing.rateAtLeast(
@@ -178,7 +183,7 @@ final class StrongE2E {
         Timing.atMost("strong: median failover", failOver, EVERY_KEY.multipliedBy((long) Math.ceil(slower)));
     }
 
-    /** When the last of them succeeded, of {@link System#nanoTime}. Keys of every partition are among them. */
+    /** Puts keys of every partition, and returns the completion time as {@link System#nanoTime}. */
     private static Duration putEveryKey(KvClient client) {
         List<CompletableFuture<WriteOutcome>> puts = IntStream.range(0, KEYS)
                 .mapToObj(i -> client.putAsync(
@@ -188,7 +193,7 @@ final class StrongE2E {
         return Duration.ofNanos(System.nanoTime());
     }
 
-    /** As the replicas know it; while one is elected, they are asked again. */
+    /** Returns the Raft leader that the nodes report for the key, and retries during an election. */
     private String leaderOf(String key) {
         List<String> found = new ArrayList<>();
         await("a leader for " + key)

@@ -36,7 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Volumes of members that come and go, and volumes that grow. */
+/** Tests the volumes of removed and re-added members, and volume expansion. */
 @Scenario
 final class VolumesE2E {
     private static final Duration LIMIT = Duration.ofMinutes(6);
@@ -50,8 +50,8 @@ final class VolumesE2E {
     }
 
     /**
-     * Members come back twice onto the same volumes. Their old data never counts: reads would miss all later writes. The second
-     * time the pods come back only after an administrator removed the label.
+     * Members are removed and later rejoin on the same volumes. Their old data must not count towards a quorum, or
+     * reads would miss later writes. The pods start only after an administrator has removed the quarantine label.
      */
     @Test
     @Tag(Scenario.LENGTHY)
@@ -77,7 +77,7 @@ final class VolumesE2E {
             });
             fill(cluster, "second");
             scale(cluster, 3);
-            await("claims are set aside")
+            await("the PVCs are quarantined")
                     .atMost(target.patience())
                     .pollInterval(Cluster.POLL)
                     .until(() -> cluster.claims().stream()
@@ -107,7 +107,10 @@ final class VolumesE2E {
         cluster.delete();
     }
 
-    /** Where the storage class lets volumes grow they do; where not, the status says so. No pod notices either. */
+    /**
+     * Volumes are expanded if the storage class allows it; otherwise the status reports the reason. No pod restarts in
+     * either case.
+     */
     @Test
     void volumesGrowWithoutAnyPodBeingTouched() {
         Cluster cluster = new Cluster(target, "grown");
@@ -161,7 +164,7 @@ final class VolumesE2E {
         return claim.getMetadata().getLabels().containsKey(QUARANTINED);
     }
 
-    /** As {@code kubectl label pvc NAME kvcluster.io/quarantined-}. */
+    /** Equivalent to {@code kubectl label pvc NAME kvcluster.io/quarantined-}. */
     private void release(String claim) {
         target.client()
                 .persistentVolumeClaims()
@@ -172,7 +175,7 @@ final class VolumesE2E {
                         "{\"metadata\":{\"labels\":{\"" + QUARANTINED + "\":null}}}");
     }
 
-    /** As {@code kv plan --replicas N -o json}. */
+    /** Runs {@code kv plan --replicas N -o json}. */
     private JsonNode planned(URI console, Cluster cluster, int members) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
@@ -192,7 +195,7 @@ final class VolumesE2E {
         }
     }
 
-    /** @return copies that were made, as the status told */
+    /** Scales the cluster, and returns the number of replica transfers that the status reported. */
     private static int scale(Cluster cluster, int members) {
         long epoch = cluster.status().orElseThrow().ring().epoch();
         AtomicInteger copies = new AtomicInteger();
@@ -221,7 +224,7 @@ final class VolumesE2E {
         }
     }
 
-    /** The keys of every round, and of the keys of all rounds the last value. */
+    /** Asserts that each round's own keys exist, and that the shared keys have the last round's value. */
     private static void assertHeld(Cluster cluster, String... rounds) {
         RequestOptions all = RequestOptions.DEFAULT.at(Level.ALL).within(Duration.ofSeconds(10));
         try (KvClient client = cluster.connect()) {

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every machine of one of three zones is lost. Two zones keep serving. One member an hour is given up by itself; for the other the status
- * names the blocker, and an administrator confirms that it does not come back. Then there are full copies in two zones; when the zone returns it is
- * filled again.
+ * Every machine in one of three zones is lost, and the other two zones keep serving. The operator replaces one member
+ * automatically. The hourly limit blocks the second until an administrator confirms the loss. Replication is then
+ * restored in two zones, and the third is refilled when it returns.
  */
 @Scenario
 @Tag(Ability.NEEDS_NODE_LOSS)
@@ -87,9 +87,9 @@ final class ZoneLostE2E {
         cluster.delete();
     }
 
-    /** The one that is not given up while the other is, as the status says. */
+    /** Waits until the hourly limit blocks the replacement of exactly one victim, and returns that member. */
     private static MemberStatus awaitHeld(Cluster cluster, List<MemberStatus> victims) {
-        return await("one of two is given up, the other is held")
+        return await("one of two replacements is blocked by the hourly limit")
                 .atMost(LIMIT)
                 .pollInterval(Cluster.POLL)
                 .until(

@@ -1,4 +1,4 @@
-/** One file for each scenario; names of classes and methods are sentences. */
+/** The end-to-end scenarios, one per class, and their helpers. */
 @NullMarked
 package io.kvcluster.e2e.scenario;
 

@@ -3,38 +3,38 @@ package io.kvcluster.e2e.testbed;
 import java.util.Locale;
 
 /**
- * An ability that not every target has. A scenario that needs one carries the tag of the same name; the list of tags that a
- * target does not select is in the build (property {@code test.groups.excluded}), and a scenario that is selected all the same
- * fails. Deleting pods, scaling and applying need no ability: every Kubernetes can.
+ * An ability that not every target has. A scenario that needs one carries the matching tag. The build excludes
+ * unsupported tags through {@code test.groups.excluded}, and a scenario that is selected anyway fails. Deleting pods,
+ * scaling and applying specs work on every target.
  */
 public enum Ability {
-    /** End a node's process without warning; the kubelet starts it again. */
+    /** Kill a node's process with SIGKILL. The kubelet restarts it. */
     KILL_9,
-    /** Stop a node's process, and let it go on. */
+    /** Suspend and resume a node's process. */
     PAUSE,
-    /** Take the operator away and bring it back. */
+    /** Stop and start the operator. */
     STOP_OPERATOR,
-    /** End the operator's process without warning; it is started again. */
+    /** Kill the operator's process, which is then restarted. */
     KILL_OPERATOR,
-    /** Take the API server away and bring it back. Kills and pauses work meanwhile. */
+    /** Stop and start the API server. Kills and pauses still work while it is down. */
     STOP_API_SERVER,
-    /** Stop everything in order, and start it with the data on disk. */
+    /** Stop all components gracefully, and restart them on their existing data. */
     RESTART_EVERYTHING,
-    /** The audit log of the API server is readable, and the operator runs with the chart's rights. */
+    /** Read the API server's audit log, while the operator runs with the chart's RBAC permissions. */
     READ_AUDIT_LOG,
-    /** A kubectl is there. */
+    /** Run kubectl. */
     KUBECTL,
-    /** Cut a node off from all other nodes, and heal that. Clients may still reach it, or not. */
+    /** Isolate a node from all other nodes, and reconnect it. Clients may or may not still reach it. */
     PARTITION,
-    /** Lose the messages from a node to the others, or those from them, but not both. */
+    /** Drop either the outgoing or the incoming peer traffic of a node. */
     ONE_WAY_PARTITION,
-    /** Make everything between a node and the others slow. */
+    /** Delay all traffic between a node and its peers. */
     SLOW_LINK,
-    /** Take the free space of a node's disk, and give it back. */
+    /** Fill a node's disk, and free it again. */
     FULL_DISK,
-    /** Set a node's clock wrong. */
+    /** Offset a node's clock. */
     CLOCK_OFFSET,
-    /** Take away the machine under a pod, and bring it back with its disk. */
+    /** Stop a pod's machine, and restart it with its disk. */
     NODE_LOSS,
     /** Cut the power of machines, so that they lose unsynced writes, and damage the log on a volume. */
     DISK_FAULTS;

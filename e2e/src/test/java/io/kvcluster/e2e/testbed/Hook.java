@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A command that makes a fault, for clusters whose owner has a tool for it.
+ * A user-supplied command that injects a fault.
  *
- * @param command a line for the shell; {pod} and {namespace} are filled in
+ * @param command a shell command line; placeholders such as {pod} and {namespace} are substituted
  */
 record Hook(String command) {
     private static final long LIMIT_SECONDS = 120;
@@ -21,7 +21,11 @@ record Hook(String command) {
         run(List.of("sh", "-c", line), Map.of());
     }
 
-    /** @return its output @throws IllegalStateException when it ends with an error, or not in time */
+    /**
+     * Runs a command and returns its output.
+     *
+     * @throws IllegalStateException if it fails or times out
+     */
     static String run(List<String> command, Map<String, String> environment) {
         try {
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

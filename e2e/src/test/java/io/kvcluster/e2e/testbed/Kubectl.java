@@ -24,7 +24,7 @@ public final class Kubectl {
         this.namespace = namespace;
     }
 
-    /** It ended with an error, as it should. */
+    /** The exit code and output of a command. */
     public record Failed(int exitCode, String output) {}
 
     public static Kubectl of(Target target) {
@@ -38,7 +38,7 @@ public final class Kubectl {
         }
     }
 
-    /** @return its output */
+    /** Runs a command that must succeed, and returns its output. */
     public String run(String... arguments) {
         Failed ended = end("", arguments);
         if (ended.exitCode() != 0) {
@@ -47,7 +47,11 @@ public final class Kubectl {
         return ended.output();
     }
 
-    /** @param input for its standard input */
+    /**
+     * Runs a command that must fail.
+     *
+     * @param input its standard input
+     */
     public Failed fails(String input, String... arguments) {
         Failed ended = end(input, arguments);
         if (ended.exitCode() == 0) {

@@ -24,8 +24,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Any Kubernetes that a kubeconfig leads to. The operator is installed there by helm. Processes are killed and paused from within
- * the pod, for which its containers share their process namespace (the kernel spares the first process of a namespace), or by hooks.
+ * An existing Kubernetes cluster, on which the operator is installed with Helm. Processes are killed and paused by
+ * hooks or from inside the pod. The latter needs a shared process namespace, because the kernel does not deliver these
+ * signals to PID 1 from within its namespace.
  */
 class KubernetesTarget implements Target {
     private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
@@ -167,8 +168,8 @@ class KubernetesTarget implements Target {
                 hook.get().run(Map.of("pod", pod, "namespace", namespace()));
                 return true;
             } catch (IllegalStateException nothingKilled) {
-                // The container may be down at the moment. A caller that needs the kill asserts the answer, and finds
-                // the reason here.
+                // The container may be down. A caller that needs the kill asserts the result, and this line shows the
+                // cause.
                 System.out.println("e2e nothing killed: " + nothingKilled.getMessage());
                 return false;
             }

@@ -25,7 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** One-machine mode within this process: its API server, its kubelet and the operator; the nodes are processes of their own. */
+/**
+ * Local mode, with the API server, the kubelet and by default the operator in this JVM. The nodes are separate
+ * processes.
+ */
 final class LocalTarget implements Target {
     private static final Path FOLDER = Path.of("target", "local-cluster");
     private static final Path CHECKOUT = Path.of("..");
@@ -33,11 +36,11 @@ final class LocalTarget implements Target {
 
     private LocalCluster cluster;
     private KubernetesClient client;
-    /** Within this process, or where it is to be killed a program of its own. */
+    /** The in-process operator. With {@code e2e.local.operator=process}, {@link #program} is used instead. */
     private Operator operator;
 
     private OperatorProgram program;
-    /** By pod: the present faults of its process, as its fault file names them. */
+    /** For each pod, the active entries of its fault file. */
     private final Map<String, Map<String, String>> injected = new HashMap<>();
 
     LocalTarget() {
@@ -55,7 +58,9 @@ final class LocalTarget implements Target {
         client = cluster.client();
     }
 
-    /** A JVM that keeps nothing of its starts would go unnoticed: nodes start all the same, only late. */
+    /**
+     * Fails if the AOT cache is missing. That would otherwise go unnoticed, because the nodes only start more slowly.
+     */
     private static ImageCommand nodes() {
         ImageCommand nodes = StorageNodes.ofCheckout(CHECKOUT, _ -> {});
         if (nodes.javaFlags().stream().noneMatch(flag -> flag.startsWith("-XX:AOTCache="))) {
@@ -159,7 +164,7 @@ final class LocalTarget implements Target {
         return PodAddress.of(pod.getStatus().getPodIP());
     }
 
-    /** Faults are made at the seams of one process. */
+    /** In local mode, a fault affects only the process into which it is injected. */
     @Override
     public Set<String> onTheMachineOf(String pod) {
         return Set.of(pod);

@@ -10,14 +10,15 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Faults of the machines under the pods, made by commands of the owner of the cluster. In a command {pod}, {namespace} and {node} are
- * filled in, in some also {delay} and {offset} as milliseconds. A fault whose commands are not all named is none of the target's abilities.
+ * Injects machine faults through user-supplied commands. The placeholders {pod}, {namespace} and {node} are substituted
+ * in all commands, and {delay} and {offset} (in milliseconds) in some. The target has an ability only if all commands
+ * for it are configured.
  */
 final class NodeHooks {
     private final KubernetesClient client;
     private final String namespace;
     private final Function<String, Optional<Hook>> hooks;
-    /** Where each pod was when something was done to it: it is undone there, also when the API server is away by then. */
+    /** The machine of each pod at injection time, so that the fault is undone there even if the API server is down. */
     private final Map<String, String> nodeOf = new HashMap<>();
 
     NodeHooks(KubernetesClient client, String namespace, Function<String, Optional<Hook>> hooks) {

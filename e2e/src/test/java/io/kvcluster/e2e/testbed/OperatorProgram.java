@@ -17,8 +17,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The operator as a process of its own, kept as a kubelet keeps a container: whenever it ends, however it ends, it is started again
- * a second later, until this is closed.
+ * Runs the operator in a separate process. Like a kubelet, it restarts the process one second after any exit, until it
+ * is closed.
  */
 final class OperatorProgram implements AutoCloseable {
     private static final long AGAIN_MILLIS = 1_000;
@@ -62,7 +62,7 @@ final class OperatorProgram implements AutoCloseable {
         keeper.start();
     }
 
-    /** @param checkout a built one */
+    /** @param checkout the root of a repository that has been built */
     static OperatorProgram start(Path checkout, Path kubeconfig, String nodeImage, Path log) {
         return new OperatorProgram(OperatorStart.ofCheckout(checkout), kubeconfig, nodeImage, log);
     }
@@ -97,7 +97,7 @@ final class OperatorProgram implements AutoCloseable {
         }
     }
 
-    /** Returns when it has ended. */
+    /** Kills the process and waits for it to exit. */
     void kill9() {
         await(process.destroyForcibly());
     }
@@ -117,7 +117,7 @@ final class OperatorProgram implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + httpPort);
     }
 
-    /** Its caches are filled and its informers run. */
+    /** Returns true if the readiness and liveness probes pass, so the caches are synced and the informers run. */
     boolean works() {
         return List.of("/health/ready", "/health/live").stream().allMatch(this::isWell);
     }
@@ -139,7 +139,7 @@ final class OperatorProgram implements AutoCloseable {
         }
     }
 
-    /** Ends it in order, and for good. */
+    /** Stops the operator gracefully, without restarting it. */
     @Override
     public void close() {
         closing.countDown();
@@ -150,7 +150,7 @@ final class OperatorProgram implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        process.destroy(); // begun while it was told to close
+        process.destroy(); // the supervisor may have started another process during the close
         await(process);
         http.close();
     }

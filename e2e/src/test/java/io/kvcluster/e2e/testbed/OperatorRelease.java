@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 final class OperatorRelease {
     static final String RELEASE = "kv-e2e";
     static final String DEPLOYMENT = RELEASE + "-operator";
-    /** Two: one leads, the other waits with full caches, so that a killed one is missed for the time of its lease alone. */
+    /** With two replicas, the standby has synced caches, so failover takes only the lease duration. */
     private static final int REPLICAS = (int) Settings.number("operator.replicas", 1);
 
     private static final Duration START = Duration.ofMinutes(3);
@@ -71,8 +71,8 @@ final class OperatorRelease {
     }
 
     /**
-     * The pod that leads, or while none does the oldest, which is the next to lead. Without grace: it gets no chance to give its lease back. The
-     * Deployment makes another pod.
+     * Force-deletes the leader's pod or, if there is no leader, the oldest pod, which would lead next. The pod cannot
+     * release its lease. The Deployment creates a replacement.
      */
     void kill() {
         Set<String> holders = client.leases().inNamespace(namespace).list().getItems().stream()
@@ -110,7 +110,7 @@ final class OperatorRelease {
         Hook.run(command, Map.of("KUBECONFIG", kubeconfig.toString()));
     }
 
-    /** name:tag as the chart's two values; a port in a registry's name is no tag. */
+    /** Splits name:tag into the chart's two values. A colon before the last slash belongs to the registry port. */
     private static List<String> image(String value, String image) {
         int colon = image.lastIndexOf(':');
         boolean tagged = colon > image.lastIndexOf('/');

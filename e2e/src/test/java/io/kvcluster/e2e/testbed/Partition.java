@@ -1,10 +1,10 @@
 package io.kvcluster.e2e.testbed;
 
-/** Which way nothing gets through between a node and the others. */
+/** The directions in which traffic between a node and its peers is dropped. */
 public enum Partition {
     BOTH_WAYS,
-    /** The others do not hear the node. */
+    /** Messages from the node are dropped. */
     OUTGOING,
-    /** The node does not hear the others. */
+    /** Messages to the node are dropped. */
     INCOMING
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** The way to a pod: its own address where that is reachable from here, else ports forwarded by the API server. */
+/** Reaches pods by their IP address if possible, and otherwise by port forwarding through the API server. */
 final class PodAccess implements AutoCloseable {
     private static final int CONNECT_MILLIS = 1_000;
 
@@ -20,7 +20,7 @@ final class PodAccess implements AutoCloseable {
     private boolean forwarding;
     private boolean decided;
 
-    /** @param alwaysForward without it, the first pod that is reached decides */
+    /** @param alwaysForward if false, a connection attempt to the first pod selects the method */
     PodAccess(Supplier<KubernetesClient> client, boolean alwaysForward) {
         this.client = client;
         this.forwarding = alwaysForward;
@@ -54,7 +54,7 @@ final class PodAccess implements AutoCloseable {
         return open.getLocalPort();
     }
 
-    /** A refusal is an answer too: the address is reachable, the process is not there yet. */
+    /** A refused connection also proves that the address is reachable; the process is just not listening yet. */
     private static boolean connects(String address) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, PodAddress.HTTP_PORT), CONNECT_MILLIS);
@@ -72,7 +72,7 @@ final class PodAccess implements AutoCloseable {
             try {
                 forward.close();
             } catch (IOException _) {
-                // The pod may be gone; so is the forward then.
+                // The pod may be gone, in which case the forward is already closed.
                 continue;
             }
         }

@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Signals to the Java process of a storage pod, sent by a shell in its container. */
+/** Sends signals to the Java process of a storage pod through a shell in its container. */
 final class PodShell {
     private static final String CONTAINER = "storage-node";
     private static final long LIMIT_SECONDS = 30;
@@ -30,7 +30,7 @@ final class PodShell {
 
     /** @return false when the pod has no running container, or no Java process in it */
     boolean signal(String pod, String signal) {
-        // Needs neither ps nor pgrep. 1 is the pause container's process when the namespace is shared.
+        // Needs neither ps nor pgrep. In a shared process namespace, PID 1 is the pause container.
         String script = "found=" + NO_PROCESS + "; for p in /proc/[0-9]*; do "
                 + "if [ \"$(cat $p/comm 2>/dev/null)\" = java ]; then kill -" + signal + " ${p#/proc/} && found=0; fi; "
                 + "done; exit $found";
@@ -43,7 +43,7 @@ final class PodShell {
                 .writingError(output)
                 .exec("sh", "-c", script)) {
             int exit = shell.exitCode().get(LIMIT_SECONDS, TimeUnit.SECONDS);
-            // 137: the shell itself went down with the container whose main process it killed.
+            // 137: the shell was killed along with the container whose main process it killed.
             if (exit != 0 && exit != NO_PROCESS && exit != 137 && exit != -1) {
                 throw new IllegalStateException(
                         "kill -" + signal + " in pod " + pod + " ended with " + exit + ": " + output);

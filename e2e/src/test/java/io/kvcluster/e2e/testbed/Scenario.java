@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A class of scenarios: its constructor takes the {@link io.kvcluster.e2e.testbed.Target}. */
+/** Marks a scenario class. Its constructor takes the {@link io.kvcluster.e2e.testbed.Target}. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(TargetSession.class)

@@ -17,7 +17,7 @@ public final class Settings {
         return text("namespace").orElse("kv-e2e");
     }
 
-    /** A file; without it KUBECONFIG, then the default place. */
+    /** Returns the configured kubeconfig or {@code KUBECONFIG}; empty means the default location. */
     static Optional<Path> kubeconfig() {
         return text("kubeconfig")
                 .or(() -> Optional.ofNullable(System.getenv("KUBECONFIG")))
@@ -36,7 +36,7 @@ public final class Settings {
         return Path.of(text("chart").orElse("../helm/kvcluster"));
     }
 
-    /** False: an operator that watches the namespace is there already. */
+    /** Returns false if an existing operator already watches the namespace. */
     static boolean installOperator() {
         return switch (text("operator").orElse("install")) {
             case "install" -> true;
@@ -45,32 +45,35 @@ public final class Settings {
         };
     }
 
-    /** True: pods are reached through the API server only. */
+    /** Returns true if pods must be reached by port forwarding. */
     static boolean portForward() {
         return text("access").orElse("auto").equals("port-forward");
     }
 
-    /** Zones to use; absent: those that the nodes' labels name. */
+    /** Returns the zones to use; empty means the zones in the labels of the Kubernetes nodes. */
     static Optional<List<String>> zones() {
         return text("zones").map(zones -> List.of(zones.split(",")));
     }
 
-    /** A command for a fault, with {pod} and {namespace} to be filled in. */
+    /** Returns the command configured for a fault. */
     static Optional<Hook> hook(String fault) {
         return text("hook." + fault).map(Hook::new);
     }
 
-    /** How many times slower than two idle cores this machine is to be taken for: limits of time grow by it, rates shrink. */
+    /**
+     * Returns the assumed slowdown relative to two idle cores. Time limits are multiplied by it, and required rates
+     * divided.
+     */
     public static long slowness() {
         return number("slowness", 1);
     }
 
-    /** JSON lines. */
+    /** Returns the API server's audit log, in JSON Lines format. */
     public static Optional<Path> auditLog() {
         return text("auditLog").map(Path::of);
     }
 
-    /** Where numbers are written; absent: they are only printed. */
+    /** Returns the directory for measurements; if empty, they are only printed. */
     public static Optional<Path> results() {
         return text("results").map(Path::of);
     }

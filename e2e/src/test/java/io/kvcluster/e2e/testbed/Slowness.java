@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * How many times slower than on idle processors this process runs because others work on the machine too. Results that are promised for idle
- * processors are expected so much later, or so much less of them. Our own work, that of the nodes included, is no excuse: while others take
- * less than {@link #OTHERS_SHARE} of the machine the answer is 1. Known on Linux only; elsewhere it is 1 as well.
+ * Measures how much other workloads on the machine slow this process down, so that time limits and rates meant for idle
+ * CPUs can be scaled. Load from this process and its children, including the nodes, does not count: the factor is 1
+ * while other workloads use less than {@link #OTHERS_SHARE} of the CPUs. Only Linux is measured.
  */
 public final class Slowness implements AutoCloseable {
     static final double OTHERS_SHARE = 0.1;
@@ -37,7 +37,7 @@ public final class Slowness implements AutoCloseable {
     private final double beginAll = known ? busySeconds() : 0;
     private final double beginOwn = known ? ownSeconds() : 0;
 
-    /** From now on. */
+    /** Starts measuring. */
     public static Slowness watch() {
         Slowness slowness = new Slowness();
         slowness.sampler.scheduleWithFixedDelay(slowness::burst, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -46,7 +46,7 @@ public final class Slowness implements AutoCloseable {
 
     private Slowness() {}
 
-    /** Since the watch began; at least 1, and at least {@code e2e.slowness}. */
+    /** Returns the slowdown since the measurement started. It is at least {@code e2e.slowness}, which defaults to 1. */
     public double factor() {
         if (!known) {
             return Settings.slowness();
@@ -60,14 +60,14 @@ public final class Slowness implements AutoCloseable {
     }
 
     /**
-     * @param othersShare of the machine's processors, 0..1
-     * @param stretch how long work takes here for each second of a processor that it needs
+     * @param othersShare the share of the machine's CPU time that other workloads use, from 0 to 1
+     * @param stretch the ratio of wall-clock time to CPU time
      */
     static double factor(double othersShare, double stretch) {
         return othersShare < OTHERS_SHARE ? 1 : Math.max(1, stretch);
     }
 
-    /** Works for a little while, and sees how long that takes. */
+    /** Spins for a fixed CPU time and records the wall-clock time that it took. */
     private void burst() {
         long wall = System.nanoTime();
         long cpu = threads.getCurrentThreadCpuTime();
@@ -83,19 +83,23 @@ public final class Slowness implements AutoCloseable {
         return busySeconds(read(PROCESSES.resolve("stat")));
     }
 
-    /** Of all processors since boot, time that a hypervisor took away included. @param stat the text of /proc/stat */
+    /**
+     * Returns the busy time of all CPUs since boot, including steal time.
+     *
+     * @param stat the text of /proc/stat
+     */
     static double busySeconds(String stat) {
         String[] fields = stat.lines().findFirst().orElseThrow().trim().split(" +");
         double ticks = 0;
         for (int i = 1; i < Math.min(fields.length, 9); i++) {
-            if (i != 4 && i != 5) { // idle, and waiting for a disk
+            if (i != 4 && i != 5) { // skips idle and iowait
                 ticks += Double.parseDouble(fields[i]);
             }
         }
         return ticks / TICKS_A_SECOND;
     }
 
-    /** Of this process and its descendants, those that have ended included. */
+    /** Returns the CPU time of this process and its descendants, including those that have exited. */
     private static double ownSeconds() {
         return Stream.concat(
                         Stream.of(ProcessHandle.current()),
@@ -104,12 +108,14 @@ public final class Slowness implements AutoCloseable {
                 .sum();
     }
 
-    /** @param stat the text of /proc/PID/stat; empty: it has ended, and is counted by its parent */
+    /**
+     * @param stat the text of /proc/PID/stat; empty if the process has exited, in which case its parent accounts for it
+     */
     static double processSeconds(String stat) {
         if (stat.isEmpty()) {
             return 0;
         }
-        // The name in brackets may hold blanks.
+        // The name in parentheses may contain spaces.
         List<String> fields =
                 List.of(stat.substring(stat.lastIndexOf(')') + 1).trim().split(" +"));
         return fields.subList(11, 15).stream().mapToDouble(Double::parseDouble).sum() / TICKS_A_SECOND;

@@ -9,104 +9,104 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A Kubernetes API with the operator running on it, and hands to break things there. Used by one scenario at a time. */
+/** A Kubernetes API with a running operator, and the means to inject faults. One scenario uses it at a time. */
 public interface Target extends AutoCloseable {
     String name();
 
     Set<Ability> abilities();
 
-    /** Administrator's access. Not to be kept across {@link #restartEverything}. */
+    /** Returns a client with administrator access. It becomes invalid after {@link #restartEverything}. */
     KubernetesClient client();
 
     /**
-     * Environment of storage pods. Those of scenarios live for minutes: the optimizing compiler took half of their processor, and half of that of a
-     * machine which also runs the clients, and they ended before it paid off.
+     * An environment variable that disables the optimizing JIT compiler. Test pods run for only minutes; the compiler
+     * used half of their CPU time, competed with the clients, and never paid off.
      */
     Map<String, String> FAST_TO_START = Map.of("name", "JAVA_OPTS", "value", "-XX:TieredStopAtLevel=1");
 
-    /** For kubectl and helm. */
+    /** Returns the contents of a kubeconfig for kubectl and Helm. */
     String kubeconfig();
 
-    /** Where scenarios make their clusters; the operator watches it. */
+    /** Returns the namespace of the test clusters, which the operator watches. */
     String namespace();
 
-    /** Zones that pods can be scheduled to; fewer than two: clusters are made without zones. */
+    /** Returns the zones available to pods. With fewer than two, clusters are created without zones. */
     List<String> zones();
 
     /** The {@code spec.podTemplate} that pods of this target need. */
     Map<String, Object> podTemplate();
 
-    /** How long pods may take to be scheduled, to start and to form a cluster. */
+    /** Returns the timeout for pods to be scheduled, start and form a cluster. */
     Duration patience();
 
-    /** Where this process reaches a running pod. */
+    /** Returns the address at which this process reaches a running pod. */
     PodAddress reach(Pod pod);
 
-    /** Names of the pods, this one among them, that a fault of the machine under it hits: cut off, slow, without space, away. */
+    /** Returns the names of all pods, including this one, that a fault of this pod's machine affects. */
     Set<String> onTheMachineOf(String pod);
 
-    /** @return false when there is no process of the pod to kill at the moment */
+    /** Kills the pod's process. Returns false if it has none at the moment. */
     boolean kill9(String pod);
 
     void pause(String pod);
 
     void resume(String pod);
 
-    /** Cuts the pod's node off from the other nodes. It stays so, also when the pod is restarted, until {@link #heal}. */
+    /** Isolates the pod's node from its peers until {@link #heal}, even across restarts of the pod. */
     void partition(String pod, Partition how);
 
-    /** Each frame between the pod's node and the others takes so much longer, each way, until {@link #heal}. */
+    /** Delays each frame between the pod's node and its peers, in both directions, until {@link #heal}. */
     void slowDown(String pod, Duration delay);
 
-    /** Ends {@link #partition} and {@link #slowDown} of this pod. */
+    /** Undoes {@link #partition} and {@link #slowDown} for this pod. */
     void heal(String pod);
 
-    /** Until {@link #freeDisk}. Returns when there is no space; the node may take a moment to notice. */
+    /** Fills the pod's disk until {@link #freeDisk}. The disk is full on return, but the node may notice it later. */
     void fillDisk(String pod);
 
     void freeDisk(String pod);
 
-    /** Sets the clock that the pod sees this much ahead of the right time, behind if negative; zero sets it right. */
+    /** Offsets the pod's clock from the real time. A negative offset sets it back, and zero restores it. */
     void shiftClock(String pod, Duration offset);
 
-    /** Takes away the machine under the pod, until {@link #startNode} with the same pod. */
+    /** Stops the pod's machine until {@link #startNode} is called for the same pod. */
     void killNode(String pod);
 
     void startNode(String pod);
 
     /**
-     * How long clients cannot know that a machine is gone: it closes no connection, so they learn of it when requests wait half a second
-     * without a sign of it. None where the system closes the connections of a process that it ends.
+     * Returns the time that clients need to detect a lost machine. It closes no connections, so they notice only after
+     * half a second without a response. Zero if the target kills only the process, whose connections the kernel closes.
      */
     Duration unnoticedLoss();
 
     /** Present if the target has {@link Ability#DISK_FAULTS}. */
     Optional<DiskFaults> diskFaults();
 
-    /** Where the operator shows its metrics; empty where this process does not reach it. */
+    /** Returns the operator's console and metrics endpoint, or empty if this process cannot reach it. */
     Optional<URI> operatorConsole();
 
-    /** Another name of an image of storage nodes that pods can run, for two templates beside each other; the program may be the same. */
+    /** Returns a second node image for running mixed templates. It may contain the same program. */
     Optional<String> otherNodeImage();
 
-    /** Ends its process without warning. It is started again by its supervisor. */
+    /** Kills the operator's process. Its supervisor restarts it. */
     void killOperator();
 
-    /** It has filled its caches and looks after clusters, as far as it can be told from outside. */
+    /** Returns true if the operator appears ready to reconcile. */
     boolean operatorWorks();
 
-    /** Returns when it is gone. */
+    /** Stops the operator and waits until it has exited. */
     void stopOperator();
 
-    /** Returns when it is started, not when it has worked. */
+    /** Starts the operator without waiting for it to reconcile. */
     void startOperator();
 
     void stopApiServer();
 
-    /** Returns when the API server answers. */
+    /** Starts the API server and waits until it responds. */
     void startApiServer();
 
-    /** Stops all there is in order and starts it again; {@link #client} is another one afterwards. */
+    /** Gracefully stops and restarts all components. {@link #client} returns a new client afterwards. */
     void restartEverything();
 
     @Override

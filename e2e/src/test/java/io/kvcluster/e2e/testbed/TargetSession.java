@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Gives the one target of a run to the scenarios, and refuses those that it cannot serve. */
+/** Injects the run's single target into the scenarios, and fails those that need an ability that it lacks. */
 final class TargetSession implements ParameterResolver, BeforeEachCallback {
     private static final Namespace SESSION = Namespace.create(TargetSession.class);
 
@@ -25,7 +25,7 @@ final class TargetSession implements ParameterResolver, BeforeEachCallback {
         return target(context);
     }
 
-    /** A scenario that is selected but cannot run is a mistake in the build, never a silent pass. */
+    /** A selected scenario that cannot run indicates a build mistake, so it fails instead of being skipped. */
     @Override
     public void beforeEach(ExtensionContext context) {
         Target target = target(context);

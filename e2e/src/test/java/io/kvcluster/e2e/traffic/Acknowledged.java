@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * An acknowledged write.
  *
- * @param version by which writes of a key are ordered
+ * @param version the version, which orders the writes of a key
  * @param value empty for a delete; no client puts an empty value
  */
 public record Acknowledged(long version, String value) {

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Clients that count a few shared counters up, each step by compare-and-set. A step that is lost, or applied although another was between,
- * shows in the counter.
+ * Clients that increment a few shared counters by compare-and-set. The final values reveal lost increments and
+ * increments applied despite a concurrent write.
  */
 public final class Counters implements AutoCloseable {
     private static final RequestOptions STRONG =
@@ -70,10 +70,10 @@ public final class Counters implements AutoCloseable {
                             Long.parseLong(found.value().toStringUtf8()) + 1,
                             new Condition.Version(found.version()));
                 case GetOutcome.NotFound _ -> step(counter, 1, new Condition.Absent());
-                case GetOutcome.Failed _ -> {} // the next turn looks again
+                case GetOutcome.Failed _ -> {} // the next step reads again
             }
         } catch (RuntimeException e) {
-            broken.compareAndSet(null, e); // the executor would end this client silently
+            broken.compareAndSet(null, e); // the executor would swallow the exception
             throw e;
         }
     }
@@ -93,15 +93,15 @@ public final class Counters implements AutoCloseable {
     }
 
     /**
-     * What was counted.
+     * The result of the increments.
      *
-     * @param steps that were acknowledged
-     * @param mismatches steps that another client was faster with
-     * @param wrong a sentence for each counter that does not say what was counted
+     * @param steps the number of acknowledged increments
+     * @param mismatches the number of increments whose condition failed because another client wrote first
+     * @param wrong a message for each counter whose value is inconsistent with its increments
      */
     public record Report(long steps, long mismatches, List<String> wrong) {}
 
-    /** Lets every operation end. */
+    /** Waits for the operations in flight, then verifies the counters. */
     public Report stop() {
         end();
         List<String> wrong = new ArrayList<>();
@@ -137,7 +137,7 @@ public final class Counters implements AutoCloseable {
         }
     }
 
-    /** Also called after {@link #stop}. */
+    /** Safe to call after {@link #stop}. */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -3,25 +3,25 @@ package io.kvcluster.e2e.traffic;
 import java.time.Duration;
 
 /**
- * The time of a fault, on the clock of the history.
+ * The interval of a fault, on the same clock as the history.
  *
- * @param fromNanos before it was done
- * @param toNanos after it was undone, or was over
+ * @param fromNanos the time just before the injection
+ * @param toNanos the time just after the fault completed or was undone
  */
 public record FaultInterval(String what, long fromNanos, long toNanos) {
-    /** Runs it and notes when. */
+    /** Runs the fault and returns its interval. */
     public static FaultInterval make(String what, Runnable fault) {
         long from = System.nanoTime();
         fault.run();
         return new FaultInterval(what, from, System.nanoTime());
     }
 
-    /** The same with a later start, since clients notice the fault only then. */
+    /** Returns this interval with its end extended by the time that clients need to notice the fault. */
     public FaultInterval noticedAfter(Duration time) {
         return new FaultInterval(what, fromNanos, toNanos + time.toNanos());
     }
 
-    /** It, and the time after it in which its consequences are excused. */
+    /** Returns true if the time is within the fault or the grace period {@code after} it. */
     boolean covers(long nanos, Duration after) {
         return nanos >= fromNanos && nanos <= toNanos + after.toNanos();
     }

@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Clients that put, get and delete until they are stopped. Every operation is on record, in a file, from before its first byte is
- * sent; the file stays in {@code target/histories} for a look when a run failed.
+ * Clients that put, get and delete until they are stopped. Every operation is recorded in a file before it is sent. The
+ * file is kept in {@code target/histories} for debugging.
  */
 public final class Traffic implements AutoCloseable {
     public static final Path FOLDER = Path.of("target", "histories");
@@ -70,7 +70,7 @@ public final class Traffic implements AutoCloseable {
         return start(cluster.connect(), plan);
     }
 
-    /** @param client is closed with the traffic */
+    /** @param client the client to use, which is closed with the traffic */
     public static Traffic start(KvClient client, TrafficPlan plan) {
         Traffic traffic = new Traffic(client, plan);
         for (int i = 0; i < plan.clients(); i++) {
@@ -86,13 +86,13 @@ public final class Traffic implements AutoCloseable {
         return !operation.client().endsWith(CONDITION_READER);
     }
 
-    /** So far. */
+    /** Returns the number of operations acknowledged so far. */
     public long acknowledged() {
         throwBroken();
         return acknowledged.sum();
     }
 
-    /** Returns when so many are acknowledged; fails when that takes longer than the patience. */
+    /** Waits until the total of acknowledged operations reaches {@code operations}, and fails on timeout. */
     public void awaitAcknowledged(long operations, Duration patience) {
         await(operations + " acknowledged operations")
                 .atMost(patience)
@@ -100,22 +100,25 @@ public final class Traffic implements AutoCloseable {
                 .until(() -> acknowledged() >= operations);
     }
 
-    /** The same for so many more than there are now. */
+    /** Waits until {@code operations} more operations are acknowledged, and fails on timeout. */
     public void awaitMore(long operations, Duration patience) {
         awaitAcknowledged(acknowledged() + operations, patience);
     }
 
-    /** So far: neither acknowledged nor answered. */
+    /** Returns the number of operations that have failed so far, including unknown outcomes. */
     public long failed() {
         return failed.sum();
     }
 
-    /** By key: the write with the greatest version among those that were acknowledged. Every level promises that it, or a newer one, stays. */
+    /**
+     * Returns the acknowledged write with the highest version for each key. At every level, that write or a newer one
+     * must survive.
+     */
     public Map<String, Acknowledged> newestAcknowledged() {
         return Map.copyOf(newest);
     }
 
-    /** Lets every operation end. */
+    /** Waits for the operations in flight and returns the report. */
     public TrafficReport stop() {
         close();
         throwBroken();
@@ -126,7 +129,7 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
-    /** Also called after {@link #stop}. */
+    /** Safe to call after {@link #stop}. */
     @Override
     public void close() {
         threads.shutdown();
@@ -158,7 +161,7 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
-    /** One client: its operations follow each other. */
+    /** One client, which runs its operations sequentially. */
     private final class Worker implements Runnable {
         private final String name;
         private final Random random;
@@ -176,7 +179,7 @@ public final class Traffic implements AutoCloseable {
             try {
                 operate(keys.get(random.nextInt(keys.size())), random.nextInt(100));
             } catch (RuntimeException e) {
-                // The executor would end this client silently.
+                // The executor would swallow the exception.
                 broken.compareAndSet(null, e);
                 throw e;
             }
@@ -206,7 +209,10 @@ public final class Traffic implements AutoCloseable {
             }
         }
 
-        /** By compare-and-set. That it found the value counts as a read in the same time. */
+        /**
+         * Reads the key and replaces its value by compare-and-set. A matched condition is also recorded as a concurrent
+         * read.
+         */
         private void replace(String key, RequestOptions options) {
             ByteString bytes = ByteString.copyFromUtf8(key);
             var look = recorder.invoke(name, key, Action.get());

@@ -8,15 +8,15 @@ import java.util.stream.IntStream;
 /**
  * The load of one traffic run.
  *
- * @param prefix of its keys: two runs must not share keys, a history knows only its own writes
- * @param clients each with one operation in flight at most
- * @param keys how many keys they share
- * @param pace from the start of a client's operation to the start of its next; a late one is made up for at once
- * @param timeout of one operation, retries included
- * @param writePercent share of puts and deletes, 0..100
- * @param deletePercent share of deletes, within that of writes
- * @param replacePercent share of puts that read first and replace what they found by compare-and-set, or nothing
- * @param also levels that operations have as often as {@code level}
+ * @param prefix the key prefix; runs must not share keys, because a history contains only its own writes
+ * @param clients the number of clients, each with at most one operation in flight
+ * @param keys the number of keys that the clients share
+ * @param pace the interval between the starts of a client's operations; a late operation starts immediately
+ * @param timeout the timeout of one operation, including retries
+ * @param writePercent the percentage of operations that are puts or deletes
+ * @param deletePercent the percentage of operations that are deletes, included in {@code writePercent}
+ * @param replacePercent the percentage of puts that read the key and, if it exists, replace it by compare-and-set
+ * @param also further levels, each used as often as {@code level}
  */
 public record TrafficPlan(
         String prefix,
@@ -45,22 +45,22 @@ public record TrafficPlan(
         this(prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, 0, List.of());
     }
 
-    /** Twelve clients on sixty-four keys, 800 operations a second in all, at quorum. */
+    /** Twelve clients on 64 keys at quorum, with 800 operations per second in total. */
     public static TrafficPlan hot(String prefix) {
         return new TrafficPlan(prefix, 12, 64, Duration.ofMillis(15), Level.QUORUM, Duration.ofSeconds(5), 50, 5);
     }
 
-    /** Six clients, 120 operations a second in all, at quorum: enough to notice an interruption of 50 ms. */
+    /** Six clients at quorum, with 120 operations per second in total: enough to detect an interruption of 50 ms. */
     public static TrafficPlan steady(String prefix) {
         return new TrafficPlan(prefix, 6, 60, Duration.ofMillis(50), Level.QUORUM, Duration.ofSeconds(5), 50, 0);
     }
 
-    /** With so many of its puts as compare-and-set. */
+    /** Returns a plan in which this percentage of puts use compare-and-set. */
     public TrafficPlan replacing(int percent) {
         return new TrafficPlan(prefix, clients, keys, pace, level, timeout, writePercent, deletePercent, percent, also);
     }
 
-    /** With operations at these levels, too, on the same keys. */
+    /** Returns a plan that also uses these levels on the same keys. */
     public TrafficPlan mixedWith(Level... levels) {
         return new TrafficPlan(
                 prefix,

@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Questions asked of a history afterwards. */
+/** Statistics and queries over a completed history. */
 public record TrafficReport(History history) {
-    /** Why a compare-and-set did nothing: an answer like any other. */
+    /** The reason recorded when the condition of a compare-and-set fails. It counts as a successful response. */
     static final String REFUSED_BY_ITS_CONDITION = "another value was there";
 
     public List<Operation> operations() {
@@ -29,12 +29,15 @@ public record TrafficReport(History history) {
         return (double) unknown() / Math.max(1, operations().size());
     }
 
-    /** Neither acknowledged nor answered. */
+    /** Returns the operations that failed or have an unknown outcome. */
     public List<Operation> failures() {
         return where(operation -> !isAcknowledged(operation));
     }
 
-    /** Failed although they began after the fault was made: for those in flight there is an excuse, for these there is none. */
+    /**
+     * Returns the failed operations that started after the fault's interval. Unlike operations in flight, they are not
+     * excused.
+     */
     public List<Operation> failuresBegunAfter(FaultInterval fault) {
         return where(operation -> !isAcknowledged(operation) && operation.invokedNanos() > fault.toNanos());
     }
@@ -48,7 +51,7 @@ public record TrafficReport(History history) {
                 && faults.stream().noneMatch(fault -> fault.covers(operation.completedNanos(), after)));
     }
 
-    /** From the end of the making of the fault to that of the first acknowledged operation that began after it. */
+    /** Returns the time from the end of the fault until a later request first succeeded, or one day if none did. */
     public Duration firstSuccessAfter(FaultInterval fault) {
         return operations().stream()
                 .filter(operation -> isAcknowledged(operation) && operation.invokedNanos() > fault.toNanos())
@@ -57,7 +60,7 @@ public record TrafficReport(History history) {
                 .orElse(Duration.ofDays(1));
     }
 
-    /** The longest that any one client went without an acknowledgement. */
+    /** Returns the longest interval between two acknowledgements of one client. */
     public Duration longestGap() {
         long longest = 0;
         for (String client :
@@ -71,7 +74,7 @@ public record TrafficReport(History history) {
         return Duration.ofNanos(longest);
     }
 
-    /** Acknowledged operations a second, in the time that no fault covers. */
+    /** Returns the acknowledged operations per second, over the seconds that no fault covers. */
     public double rateOutside(List<FaultInterval> faults, Duration after) {
         if (operations().isEmpty()) {
             return 0;
@@ -115,7 +118,7 @@ public record TrafficReport(History history) {
         return isAcknowledged(operation.outcome());
     }
 
-    /** It was done, or answered. */
+    /** Returns true for a successful read, an applied write, or a compare-and-set whose condition failed. */
     public static boolean isAcknowledged(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Found _, Outcome.Absent _, Outcome.Applied _ -> true;
